@@ -11,6 +11,7 @@ import io.moldau.metadata.controller.ControllerSettings;
 import io.moldau.metadata.controller.TestImages;
 import io.moldau.metadata.image.BackupState;
 import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.MetadataRecovery;
 import io.moldau.metadata.message.BrokerHeartbeatRequest;
 import io.moldau.metadata.message.RegisterBrokerRequest;
 import io.moldau.metadata.message.ReplicaPosition;
@@ -199,6 +200,20 @@ class LostReplicasTest {
         repeatReports();
 
         assertThat(partition().leader()).isEqualTo(elected);
+    }
+
+    @Test
+    void aCorruptLeaderDoesNotWaitForABrokerThatARecoverySkips() {
+        allGoDown(true);
+        start(0, killed(0), 50);
+        start(1, killed(1), 50);
+        var recovery = new MetadataRecovery(List.of(new Uuid(3, 3)), 0, 0, 0, List.of(), List.of(2), true);
+        image = TestImages.apply(image, List.of(recovery.toRecord()));
+
+        assertThat(reportCorruptLog(0)).isZero();
+        repeatReports();
+
+        assertThat(partition().leader()).isEqualTo(1);
     }
 
     private void enableUncleanElections() {
