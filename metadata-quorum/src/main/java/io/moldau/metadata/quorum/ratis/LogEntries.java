@@ -58,12 +58,17 @@ final class LogEntries {
         }
     }
 
-    /// Looks for the entry on which a read of several entries has failed.
-    void findUnreadable(RaftLog log, long from) throws IOException {
+    /// Reads the applied entries from that index on into Ratis' cache, until they exceed `maxBytes` or one is
+    /// unreadable.
+    void load(RaftLog log, long from, int maxBytes) throws IOException {
         long last = applied.position().index();
-        long index = from;
-        while (index <= last && read(log, index) != null) {
-            index++;
+        long bytes = 0;
+        for (long index = from; index <= last && bytes <= maxBytes; index++) {
+            LogEntryProto entry = read(log, index);
+            if (entry == null) {
+                return;
+            }
+            bytes += entry.getSerializedSize();
         }
     }
 }

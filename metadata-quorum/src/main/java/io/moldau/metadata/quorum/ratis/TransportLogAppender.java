@@ -140,6 +140,10 @@ final class TransportLogAppender extends LogAppenderBase {
     private void work() throws IOException {
         SnapshotInfo snapshot = shouldSendAppendEntries() ? shouldInstallSnapshot() : null;
         long nextIndex = getFollower().getNextIndex();
+        if (snapshot == null) {
+            // A failure in the middle of Ratis' own read would end this appender; a voter being added gets no other.
+            rpc.entries().load(getRaftLog(), nextIndex, RatisProperties.APPENDER_BYTE_LIMIT);
+        }
         if (nextIndex <= rpc.entries().lastUnreadable()) {
             // Until [SnapshotScheduler] has replaced those entries, the follower gets only heartbeats.
             SnapshotInfo latest = getServer().getStateMachine().getLatestSnapshot();
@@ -149,21 +153,19 @@ final class TransportLogAppender extends LogAppenderBase {
         } else if (snapshot != null) {
             send(snapshot);
         } else if (hasAppendEntries()) {
-            sendEntries(nextIndex);
+            sendEntries();
         }
     }
 
-    private void sendEntries(long nextIndex) throws IOException {
-        @Nullable AppendEntriesRequestProto request;
+    private void sendEntries() {
         try {
-            request = newAppendEntriesRequest(callIds.getAndIncrement(), false);
+            @Nullable AppendEntriesRequestProto request = newAppendEntriesRequest(callIds.getAndIncrement(), false);
+            if (request != null && (request.getEntriesCount() > 0 || !heartbeatOpen)) {
+                append(request);
+            }
         } catch (RaftLogIOException e) {
-            rpc.entries().findUnreadable(getRaftLog(), nextIndex);
-            // This appender's buffer may be half filled. Ratis starts a new appender.
-            throw e;
-        }
-        if (request != null && (request.getEntriesCount() > 0 || !heartbeatOpen)) {
-            append(request);
+            // They were purged just now.
+            failed("entries", e);
         }
     }
 

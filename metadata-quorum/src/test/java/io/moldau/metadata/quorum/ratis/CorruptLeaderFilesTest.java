@@ -3,6 +3,7 @@ package io.moldau.metadata.quorum.ratis;
 import static io.moldau.metadata.quorum.ratis.OperatedQuorum.IDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.common.MoldauVersion;
 import io.moldau.metadata.quorum.ratis.OperatedQuorum.Member;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,7 +37,6 @@ class CorruptLeaderFilesTest {
         assertThat(quorum.faults.faults()).isEmpty();
     }
 
-    /// Leaves voter 3 stopped and empty. The others have closed segments that are not in Ratis' cache.
     @BeforeEach
     void found(@TempDir Path root) throws Exception {
         quorum = new OperatedQuorum(
@@ -45,21 +45,29 @@ class CorruptLeaderFilesTest {
                                 "raft.server.log.segment.size.max", "2KB",
                                 "raft.server.log.preallocated.size", "1KB",
                                 "raft.server.log.segment.cache.num.max", "1"))
+                .foundAt(MoldauVersion.LEVEL_2)
                 .founded();
+    }
+
+    /// Leaves closed segments that are not in Ratis' cache.
+    private void fillLog() throws InterruptedException {
         for (int i = 0; i < 30; i++) {
             quorum.write(i + "x".repeat(1000));
         }
         quorum.write("last");
         quorum.awaitEverywhere("last");
+    }
+
+    private void fillLogAndEmptyVoterThree() throws Exception {
+        fillLog();
         quorum.stop(List.of(3));
         quorum.wipe(List.of(3));
     }
 
     private void corrupt(String folder, String glob, Fault fault) throws IOException {
-        for (int id : OTHERS) {
+        for (Member member : quorum.running()) {
             List<Path> found = new ArrayList<>();
-            try (var files =
-                    Files.newDirectoryStream(quorum.member(id).groupDirectory().resolve(folder), glob)) {
+            try (var files = Files.newDirectoryStream(member.groupDirectory().resolve(folder), glob)) {
                 files.forEach(found::add);
             }
             assertThat(found).isNotEmpty();
@@ -77,6 +85,7 @@ class CorruptLeaderFilesTest {
     @ParameterizedTest
     @EnumSource
     void anEmptyVoterGetsASnapshotInPlaceOfUnreadableEntries(Fault fault) throws Exception {
+        fillLogAndEmptyVoterThree();
         corrupt("current", "log_0-*", fault);
 
         quorum.start(IDS);
@@ -89,6 +98,7 @@ class CorruptLeaderFilesTest {
     @ParameterizedTest
     @EnumSource
     void anUnreadableSnapshotIsWrittenAgain(Fault fault) throws Exception {
+        fillLogAndEmptyVoterThree();
         for (Member member : quorum.running()) {
             member.quorum.takeSnapshot().get(OperatedQuorum.PATIENCE.toSeconds(), TimeUnit.SECONDS);
         }
@@ -103,6 +113,7 @@ class CorruptLeaderFilesTest {
 
     @Test
     void aBrokersReadLeadsToASnapshotWithWhichTheVoterStartsAgain() throws Exception {
+        fillLogAndEmptyVoterThree();
         corrupt("current", "log_0-*", Fault.FLIPPED_BIT);
 
         for (Member member : quorum.running()) {
@@ -119,5 +130,22 @@ class CorruptLeaderFilesTest {
 
         quorum.awaitEverywhere("last");
         assertThat(quorum.running()).allMatch(member -> member.has("founded"));
+    }
+
+    @Test
+    void aVoterThatIsAddedGetsASnapshotInPlaceOfUnreadableEntries() throws Exception {
+        for (int id : IDS) {
+            quorum.stop(List.of(id));
+            quorum.startDynamic(id);
+            quorum.write("converted-" + id);
+            quorum.awaitEverywhere("converted-" + id);
+        }
+        fillLog();
+        corrupt("current", "log_0-*", Fault.FLIPPED_BIT);
+
+        quorum.startDynamic(4);
+        quorum.add(4);
+
+        quorum.awaitEverywhere("last");
     }
 }
