@@ -150,7 +150,7 @@ final class LogReader {
                     end = admission.end();
                 }
                 if (last ? bound < current.view().logEndOffset() : bound < segments[i + 1].baseOffset()) {
-                    int boundary = segment.positionOf(bound, size, header);
+                    int boundary = segment.positionOf(bound, start, size, header);
                     end = boundary < 0 ? end : Math.min(end, boundary);
                 }
                 long afterEmpty = skips ? header.offsetAfterEmptyBatches(start, end, checkedBytes) : -1;

@@ -2,8 +2,9 @@ package io.moldau.log;
 
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.log.recovery.BatchFinder;
 import io.moldau.log.scrub.ReadGuard;
-import io.moldau.log.segment.BatchHeader;
+import io.moldau.log.scrub.SegmentCheck;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.space.SpaceLevel;
 import io.moldau.wire.record.RecordBatch;
@@ -69,7 +70,8 @@ final class LogTruncation {
             }
             long end = offset < view.localLogStartOffset() ? offset : batchBaseAt(offset);
             if (end > view.localLogStartOffset()) {
-                end = endBelow(end);
+                long below = endBelow(end);
+                end = below == end ? end : batchBaseAt(below);
             }
             beforeCut(end);
             if (end <= view.localLogStartOffset()) {
@@ -93,20 +95,21 @@ final class LogTruncation {
         return kept ? storage.readAll(home.snapshot(offset)) : NO_SNAPSHOT;
     }
 
-    /// Where the batch begins that holds the offset: a batch is kept or cut as a whole.
+    /// Where the batch begins that holds the offset: a batch is kept or cut as a whole. So is a corrupt range.
     private long batchBaseAt(long offset) throws IOException {
         var state = content.state();
-        var segments = state.segments();
-        var scratch = environment.scratch().get();
-        for (int i = Math.max(state.floor(offset), 0); i < segments.length; i++) {
-            int size = segments[i].sizeInBytes();
-            int position = segments[i].positionOf(offset, size, scratch);
-            var header = new BatchHeader(segments[i].file(), scratch);
-            if (position >= 0 && header.moveTo(position, size)) {
-                return Math.min(offset, header.baseOffset());
-            }
-        }
-        return offset;
+        int index = Math.max(state.floor(offset), 0);
+        var found = find(state.segments()[index], offset, state.endOf(index));
+        long base = Math.min(offset, found.firstOffset());
+        // A corrupt range can begin among deleted records, which do not come back.
+        return found.position() == found.intactPosition()
+                ? base
+                : Math.max(base, state.view().localLogStartOffset());
+    }
+
+    /// Verifies what it reads: a corrupt header would lead to the wrong byte, and leave a gap or divergent records.
+    private static BatchFinder.Found find(LogSegment segment, long offset, long endOffset) throws IOException {
+        return SegmentCheck.find(segment, offset, segment.sizeInBytes(), endOffset);
     }
 
     /// Where the last batch below `end` ends. Compaction may have left a hole there, and a log must not end in one: the
@@ -135,7 +138,8 @@ final class LogTruncation {
         while (kept.size() > 1 && kept.getLast().baseOffset() >= end) {
             dropped.add(kept.removeLast());
         }
-        kept.getLast().truncateTo(end, environment.scratch().get());
+        int position = find(kept.getLast(), end, state.endOf(kept.size() - 1)).position();
+        kept.getLast().truncateAt(position, end, environment.scratch().get());
         content.countTruncation();
         flush.cut(end);
         for (var segment : dropped) {

@@ -3,6 +3,7 @@ package io.moldau.log.piece;
 import io.moldau.log.piece.PieceIndex.Aborted;
 import io.moldau.log.producer.ProducerSnapshot;
 import io.moldau.log.recovery.ProducerRecovery;
+import io.moldau.log.scrub.SegmentCheck;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.store.ObjectContent;
@@ -31,8 +32,7 @@ public record SegmentPiece(ObjectContent records, PieceIndex index) {
             throws IOException, StoreException {
         LogSegment segment = log.segments().get(index);
         int size = log.sizeOf(index);
-        int found = segment.positionOf(offset, size, ByteBuffer.allocate(4096));
-        int start = found < 0 ? size : found;
+        int start = SegmentCheck.find(segment, offset, size, log.endOf(index)).position();
         var records = new ObjectContent() {
             @Override
             public long size() {

@@ -8,11 +8,18 @@ import java.io.IOException;
 public interface BatchFinder {
 
     /// For a caller that cannot look past corruption.
-    BatchFinder NONE = (_, _, size, _) -> new Found(size, size);
+    BatchFinder NONE = (_, offset, size, _) -> new Found(size, offset, size);
 
     /// @param position where the first batch or corrupt range begins that reaches the offset; the size if there is none
+    /// @param firstOffset of that batch or range
     /// @param intactPosition where the first intact batch from there on begins; the size if there is none
-    record Found(int position, int intactPosition) {}
+    record Found(int position, long firstOffset, int intactPosition) {
+
+        /// Whether there is such a batch, and it is intact.
+        boolean isIntact(int size) {
+            return position == intactPosition && position < size;
+        }
+    }
 
     /// @param size up to which byte the segment counts
     /// @param endOffset the offset after those bytes

@@ -1,6 +1,7 @@
 package io.moldau.log.recovery;
 
 import io.moldau.log.producer.ProducerSnapshot;
+import io.moldau.log.segment.BatchHeader;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.storage.CorruptLogException;
@@ -18,16 +19,24 @@ final class GapCheck {
     private final OpeningState known;
     private final List<LogSegment> segments;
     private final ByteBuffer scratch;
+    private final BatchFinder finder;
     private long gapsUpTo;
 
     /// @param segments the loader's list, which recovery may shorten
-    GapCheck(LogStorage storage, Path directory, OpeningState known, List<LogSegment> segments, ByteBuffer scratch)
+    GapCheck(
+            LogStorage storage,
+            Path directory,
+            OpeningState known,
+            List<LogSegment> segments,
+            ByteBuffer scratch,
+            BatchFinder finder)
             throws IOException {
         this.storage = storage;
         this.directory = directory;
         this.known = known;
         this.segments = segments;
         this.scratch = scratch;
+        this.finder = finder;
         this.gapsUpTo = segments.size() > 1 ? SegmentGaps.read(storage, directory) : 0;
     }
 
@@ -52,11 +61,19 @@ final class GapCheck {
             long end = segment.endOffsetIfWhole(scratch);
             if (end >= 0 && end < next.baseOffset() && isHarmlessGapBefore(next)) {
                 lastGap = next.baseOffset();
-            } else if (end != next.baseOffset()) {
+            } else if (end != next.baseOffset() && !endsIntactAt(segment, next.baseOffset())) {
                 throw gapBetween(segment, next);
             }
         }
         return lastGap;
+    }
+
+    /// A corrupt header before the last batch hides the end of the segment, but no file is missing then.
+    private boolean endsIntactAt(LogSegment segment, long endOffset) throws IOException {
+        int size = segment.sizeInBytes();
+        var found = finder.find(segment, endOffset - 1, size, endOffset);
+        var header = new BatchHeader(segment.file(), scratch);
+        return found.isIntact(size) && header.moveTo(found.position(), size) && header.nextPosition() == size;
     }
 
     /// Earlier releases did not note Kafka's gaps. The digest then shows whether these are still the adopted files.

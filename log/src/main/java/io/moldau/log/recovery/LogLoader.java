@@ -139,7 +139,7 @@ public final class LogLoader {
         PartitionMetadataFile.check(storage, directory, topicId, known.gapsAreLosses());
         openSegments();
         restoreEmptyActiveSegment();
-        var gaps = new GapCheck(storage, directory, known, segments, scratch);
+        var gaps = new GapCheck(storage, directory, known, segments, scratch, finder);
         new MissingFilesCheck(directory, known, segments, scratch).refuseIfFilesAreMissing(gaps);
         if (segments.isEmpty()) {
             return new LoadedLog(
@@ -319,24 +319,22 @@ public final class LogLoader {
             first++;
         }
         var segment = segments.get(first);
-        int position = 0;
-        long offset = segment.baseOffset();
+        var start = new Boundary(0, segment.baseOffset());
         if (!abortedAreKnown) {
             // The walk builds it again, also for the part that is not checked.
             segment.resetTransactionIndex();
         }
         if (checkFrom() > segment.baseOffset() && segment.sizeInBytes() > 0) {
             segment.loadIndexesUpTo(checkFrom(), scratch);
-            position = soundPosition(segment, checkFrom());
-            if (known.soundUpTo() < checkFrom() && !hasLiveBatchAt(segment, position)) {
+            start = soundEnd(segment, checkFrom());
+            if (known.soundUpTo() < checkFrom() && !hasLiveBatchAt(segment, start.position())) {
                 // Nothing is lost by checking the deleted records too, and no torn one stays before later appends.
-                position = soundPosition(segment, known.soundUpTo());
+                start = soundEnd(segment, known.soundUpTo());
             }
-            offset = Math.max(offset, offsetAt(segment, position));
         }
-        forgetFrom(segment, position, offset);
-        var walk = walkFrom(segments.subList(0, first + 1), position, offset, knownEpochs);
-        check(first, position, walk);
+        forgetFrom(segment, start.position(), start.offset());
+        var walk = walkFrom(segments.subList(0, first + 1), start.position(), start.offset(), knownEpochs);
+        check(first, start.position(), walk);
         for (int i = first + 1; i < segments.size(); i++) {
             var before = segments.get(i - 1);
             segment = segments.get(i);
@@ -446,26 +444,38 @@ public final class LogLoader {
         }
     }
 
+    /// A byte of a segment between two batches, and the offset that the next batch follows on.
+    private record Boundary(int position, long offset) {}
+
     /// Where in the segment checking must begin: at the batch that holds the first offset not known to be sound.
     ///
-    /// It is found from the last sound offset, because headers and index entries after that one may be torn.
-    private int soundPosition(LogSegment segment, long firstInDoubt) throws IOException {
-        var header = new BatchHeader(segment.file(), scratch);
-        int position = firstInDoubt > segment.baseOffset()
-                ? segment.positionOf(firstInDoubt - 1, segment.sizeInBytes(), header)
-                : -1;
-        if (position < 0) {
-            return 0;
+    /// It is found from the last sound offset, because headers and index entries after that one may be torn. Those
+    /// before it are verified: a corrupt one that ends with that offset would have all later batches truncated.
+    private Boundary soundEnd(LogSegment segment, long firstInDoubt) throws IOException {
+        var first = new Boundary(0, segment.baseOffset());
+        if (firstInDoubt <= segment.baseOffset()) {
+            return first;
         }
-        return header.lastOffset() < firstInDoubt ? header.nextPosition() : position;
-    }
-
-    /// Whether an intact batch that reaches the log start begins at this byte.
-    private boolean hasLiveBatchAt(LogSegment segment, int position) throws IOException {
-        int end = scan.scan(segment, position, segment.sizeInBytes(), true, (batch, at) -> {
-            return at == position && batch.lastOffset() >= known.logStartOffset();
-        });
-        return end > position;
+        int size = segment.sizeInBytes();
+        var found = finder.find(segment, firstInDoubt - 1, size, Long.MAX_VALUE);
+        var header = new BatchHeader(segment.file(), scratch);
+        if (!found.isIntact(size)) {
+            if (header.moveTo(found.intactPosition(), size) && header.baseOffset() == firstInDoubt) {
+                return new Boundary(found.intactPosition(), firstInDoubt);
+            }
+            var corrupt = CorruptBatch.reconstruct(segment.file(), found.position(), size);
+            return corrupt != null && corrupt.nextOffset() == firstInDoubt
+                    ? new Boundary(found.position() + corrupt.sizeInBytes(), firstInDoubt)
+                    : first;
+        }
+        if (!header.moveTo(found.position(), size)) {
+            return first;
+        }
+        if (header.lastOffset() < firstInDoubt) {
+            return new Boundary(header.nextPosition(), firstInDoubt);
+        }
+        long base = header.baseOffset();
+        return new Boundary(found.position(), base < firstInDoubt ? base : offsetAt(segment, found.position()));
     }
 
     /// The offset a batch at this position would follow on.
@@ -478,6 +488,14 @@ public final class LogLoader {
             at = header.nextPosition();
         }
         return offset;
+    }
+
+    /// Whether an intact batch that reaches the log start begins at this byte.
+    private boolean hasLiveBatchAt(LogSegment segment, int position) throws IOException {
+        int end = scan.scan(segment, position, segment.sizeInBytes(), true, (batch, at) -> {
+            return at == position && batch.lastOffset() >= known.logStartOffset();
+        });
+        return end > position;
     }
 
     private void dropSegmentsBehind(int index) throws IOException {

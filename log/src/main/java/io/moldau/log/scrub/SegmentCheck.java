@@ -86,16 +86,16 @@ public final class SegmentCheck {
         while (true) {
             if (check.next()) {
                 if (check.lastOffset() >= offset) {
-                    return new BatchFinder.Found(check.position(), check.position());
+                    return new BatchFinder.Found(check.position(), check.firstOffset(), check.position());
                 }
                 continue;
             }
             var damage = check.damage();
             if (damage == null) {
-                return new BatchFinder.Found(size, size);
+                return new BatchFinder.Found(size, offset, size);
             }
             if (damage.toOffset() > offset) {
-                return new BatchFinder.Found(damage.fromPosition(), damage.toPosition());
+                return new BatchFinder.Found(damage.fromPosition(), damage.fromOffset(), damage.toPosition());
             }
             check.skip();
         }
@@ -273,9 +273,8 @@ public final class SegmentCheck {
             return damage(from, bounds.size(), bounds.endOffset(), wrong);
         }
         var found = goesOnAt(from + (long) size);
-        // It may be the length that is wrong.
-        for (int bit = 0; found == null && suspects == 1 && bit < Integer.SIZE - 1; bit++) {
-            found = goesOnAt(from + (long) ((size - RecordBatch.LOG_OVERHEAD) ^ 1 << bit) + RecordBatch.LOG_OVERHEAD);
+        if (found == null && suspects == 1) {
+            found = afterFlippedLength(from, size - RecordBatch.LOG_OVERHEAD);
         }
         var entry = segment.firstEntryBehind(from);
         if (found == null && current.plausible) {
@@ -288,6 +287,18 @@ public final class SegmentCheck {
         return found == null
                 ? damage(from, bounds.size(), bounds.endOffset(), wrong)
                 : damage(from, found.position, found.baseOffset, wrong);
+    }
+
+    /// The nearest batch that follows if one bit of the length is wrong. Where sizes are equal, several can fit.
+    private @Nullable Header afterFlippedLength(int position, int length) throws IOException {
+        Header nearest = null;
+        for (int bit = 0; bit < Integer.SIZE; bit++) {
+            var found = goesOnAt((long) position + RecordBatch.LOG_OVERHEAD + (length ^ (1 << bit)));
+            if (found != null && (nearest == null || found.position < nearest.position)) {
+                nearest = found;
+            }
+        }
+        return nearest;
     }
 
     /// Follows the lengths of corrupt batches to the first intact one before `end`.

@@ -349,6 +349,8 @@ public final class LogSegment {
     /// Cuts the segment before the batch that holds `offset`.
     ///
     /// @return how many bytes were cut
+    /// @deprecated a corrupt header misleads it; use [#truncateAt]
+    @Deprecated
     public int truncateTo(long offset, ByteBuffer scratch) throws IOException {
         indexer.ensureIndexes();
         int position = positionOf(offset, size, scratch);
@@ -358,6 +360,16 @@ public final class LogSegment {
         int cut = size - position;
         truncateToPosition(position, offset, scratch);
         return cut;
+    }
+
+    /// Truncates the segment before the batch at that byte.
+    ///
+    /// @param endOffset where the log ends then
+    public void truncateAt(int position, long endOffset, ByteBuffer scratch) throws IOException {
+        indexer.ensureIndexes();
+        if (position < size) {
+            truncateToPosition(position, endOffset, scratch);
+        }
     }
 
     private void truncateToPosition(int position, long endOffset, ByteBuffer scratch) throws IOException {
@@ -436,7 +448,12 @@ public final class LogSegment {
 
     /// The same for who goes on to look at that batch: the header stands there afterwards.
     public int positionOf(long offset, int end, BatchHeader header) throws IOException {
-        int position = indexedPositionAtOrBefore(offset, end, header);
+        return positionOf(offset, 0, end, header);
+    }
+
+    /// The same among the batches from byte `start` on, whose result no corrupt header before that byte can change.
+    public int positionOf(long offset, int start, int end, BatchHeader header) throws IOException {
+        int position = Math.max(start, indexedPositionAtOrBefore(offset, end, header));
         while (header.moveTo(position, end)) {
             if (header.lastOffset() >= offset) {
                 return position;

@@ -1,0 +1,134 @@
+package io.moldau.log.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.moldau.log.LogFixture;
+import io.moldau.log.piece.SegmentPiece;
+import io.moldau.log.storage.SimulatedStorage;
+import io.moldau.testing.MockTime;
+import io.moldau.testing.StagesFaults;
+import io.moldau.wire.record.RecordBatch;
+import io.moldau.wire.record.RecordBatches;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// One bit flips in a header just below the recovery point, and the process is killed.
+@StagesFaults
+class CorruptFlushedBatchTest {
+
+    private static final Path DIRECTORY = Path.of("/data");
+    private static final Path SEGMENT = DIRECTORY.resolve("topic-0").resolve("00000000000000000000.log");
+    private static final int FLUSHED = 3;
+
+    private enum Following {
+        NOTHING,
+        UNFLUSHED_RECORDS,
+        A_FLUSHED_SEGMENT
+    }
+
+    private final MockTime time = new MockTime();
+
+    private LogFixture killed(Following following, int batch, int bit) throws IOException {
+        var storage = new SimulatedStorage(time, new Random(1));
+        var fixture = new LogFixture(storage, DIRECTORY, time);
+        for (int i = 0; i < FLUSHED; i++) {
+            fixture.append(fixture.batch(1));
+        }
+        long batchBytes = fixture.log().view().sizeInBytes() / FLUSHED;
+        if (following == Following.A_FLUSHED_SEGMENT) {
+            fixture.log().roll();
+            fixture.append(fixture.batch(1));
+        }
+        fixture.log().flush();
+        fixture.dirs().checkpoint();
+        if (following == Following.UNFLUSHED_RECORDS) {
+            fixture.append(fixture.batch(1));
+        }
+        storage.killProcess();
+        storage.flipBit(SEGMENT, 8 * batch * batchBytes + bit);
+        return fixture;
+    }
+
+    private static long end(Following following) {
+        return following == Following.NOTHING ? FLUSHED : FLUSHED + 1;
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theOtherBatchesAreServedAlsoAfterTheNextRestart(Following following) throws IOException {
+        for (int bit = 0; bit < 8 * RecordBatch.HEADER_SIZE; bit++) {
+            var fixture = killed(following, 0, bit);
+
+            fixture.reopen();
+            fixture.append(fixture.batch(1));
+            fixture.dirs().close();
+            var log = fixture.reopen();
+            log.open();
+
+            assertThat(log.logEndOffset()).as("bit %d", bit).isEqualTo(end(following) + 1);
+            assertThat(RecordBatches.toList(LogFixture.bytes(log, FLUSHED - 1, FLUSHED)))
+                    .as("bit %d", bit)
+                    .extracting(RecordBatch::baseOffset)
+                    .containsExactly(FLUSHED - 1L);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aCorruptLastBatchIsNeverTruncated(Following following) throws IOException {
+        var intact = killed(following, 0, 8 * RecordBatch.MAX_TIMESTAMP_OFFSET).reopen();
+        intact.open();
+        long bytes = intact.view().sizeInBytes();
+        for (int bit = 0; bit < 8 * RecordBatch.HEADER_SIZE; bit++) {
+            var log = killed(following, FLUSHED - 1, bit).reopen();
+
+            var refusal = catchThrowable(log::open);
+
+            if (refusal == null) {
+                assertThat(log.logEndOffset()).as("bit %d", bit).isEqualTo(end(following));
+                assertThat(log.view().sizeInBytes()).as("bit %d", bit).isEqualTo(bytes);
+            } else {
+                assertThat(refusal).as("bit %d", bit).hasMessageContainingAll(SEGMENT.toString(), "corrupt");
+            }
+        }
+    }
+
+    @Test
+    void aTruncationNearACorruptHeaderLeavesNoGapAndNoDivergentRecords() throws IOException {
+        for (int bit = 0; bit < 3 * 8 * RecordBatch.HEADER_SIZE; bit++) {
+            var storage = new SimulatedStorage(time, new Random(1));
+            var fixture = new LogFixture(storage, DIRECTORY, time);
+            for (int i = 0; i < 5; i++) {
+                fixture.append(fixture.batch(2));
+            }
+            long batchBytes = storage.size(SEGMENT) / 5;
+            int corrupt = 1 + bit / (8 * RecordBatch.HEADER_SIZE);
+            storage.flipBit(SEGMENT, 8 * corrupt * batchBytes + bit % (8 * RecordBatch.HEADER_SIZE));
+
+            fixture.log().truncateTo(6);
+
+            long end = fixture.log().logEndOffset();
+            assertThat(end).as("bit %d", bit).isBetween(2L * corrupt, 6L);
+            assertThat(storage.size(SEGMENT)).as("bit %d", bit).isEqualTo(end / 2 * batchBytes);
+        }
+    }
+
+    @Test
+    void aTierPieceThatBeginsAfterACorruptHeaderHasItsRecords() throws Exception {
+        var log = killed(Following.A_FLUSHED_SEGMENT, 0, 8 * RecordBatch.MAGIC_OFFSET)
+                .reopen();
+        log.open();
+
+        try (var segments = Objects.requireNonNull(log.pinSegments())) {
+            var piece = SegmentPiece.of(segments, 0, 1, 1 << 20, () -> null, () -> {});
+
+            assertThat(piece.records().size()).isEqualTo(segments.sizeOf(0) / FLUSHED * (FLUSHED - 1));
+        }
+    }
+}
