@@ -37,6 +37,7 @@ final class LogProducers {
     private volatile boolean awaitsHighWatermark;
     private volatile int count;
     private volatile int openTransactions;
+    private volatile boolean incomplete;
 
     LogProducers(LogHome home, LogEnvironment environment) {
         this.home = home;
@@ -130,6 +131,23 @@ final class LogProducers {
     void loaded(ProducerStates loaded, long snapshot) {
         states = loaded;
         newestSnapshot = snapshot;
+        checkComplete();
+    }
+
+    private void checkComplete() {
+        if (states.hasMissedBatches()) {
+            incomplete = true;
+            environment.watchList().add(home.topicPartition());
+        }
+    }
+
+    /// Whether the states were built without some batches. A repair of those does not correct them.
+    boolean isIncomplete() {
+        return incomplete;
+    }
+
+    void acceptIncomplete() {
+        incomplete = false;
     }
 
     /// Learns the producers from the files anew, for a log that was cut.
@@ -151,6 +169,7 @@ final class LogProducers {
                         environment.time().milliseconds(),
                         environment.producerIdExpirationMs().getAsInt());
         newestSnapshot = offsets.isEmpty() ? -1 : offsets.last();
+        checkComplete();
         states.onHighWatermark(highWatermark);
         noteTransactions(starts.logStartOffset());
     }

@@ -228,13 +228,17 @@ public final class PartitionLog implements ScrubbedLog {
         return content.isRefusedWithKnownEnd();
     }
 
-    /// Whether it differs from the other replicas in dropped tombstones, so that it must be copied again.
+    /// Whether it differs from the other replicas in dropped tombstones, or may do so in the state of its transactions,
+    /// so that it must be copied again.
     public boolean isOutdated() {
-        return outdated;
+        return outdated || producers.isIncomplete();
     }
 
     public void setOutdated(boolean isOutdated) {
         outdated = isOutdated;
+        if (!isOutdated) {
+            producers.acceptIncomplete();
+        }
         environment.watchList().add(topicPartition());
     }
 
@@ -243,7 +247,7 @@ public final class PartitionLog implements ScrubbedLog {
         return config().flushMs() != Long.MAX_VALUE
                 || !doomed.isEmpty()
                 || !damages().isEmpty()
-                || outdated
+                || isOutdated()
                 || refusal() != null;
     }
 

@@ -270,7 +270,7 @@ public final class LogRenewal {
                 "Setting {} log aside, to copy it from the leader partition={} reason={}",
                 log.isOutdated() ? "an outdated" : "a corrupt",
                 partition,
-                log.isOutdated() ? "deleted keys could otherwise come back" : log.refusal());
+                log.isOutdated() ? "deleted keys or aborted records could otherwise come back" : log.refusal());
         giveUp(log);
         partitions.forget(partition);
         try {

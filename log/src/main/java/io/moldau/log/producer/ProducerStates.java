@@ -27,6 +27,7 @@ public final class ProducerStates {
     // Transactions whose marker is in the log but not yet below the high watermark, in order of their markers.
     private final ArrayDeque<CompletedTransaction> unreplicated = new ArrayDeque<>();
     private final Verifications verifications = new Verifications();
+    private boolean missedBatches;
 
     /// [#check(RecordBatch, boolean, EndTransactionMarker, TransactionTerms)] without anything known of a transaction.
     public SequenceCheck check(RecordBatch batch, boolean fromClient, @Nullable EndTransactionMarker marker) {
@@ -237,6 +238,15 @@ public final class ProducerStates {
     /// transaction index records beside an aborted transaction.
     public long lastStableOffsetAfter(CompletedTransaction completed) {
         return ongoing.isEmpty() ? completed.lastOffset() + 1 : ongoing.firstKey();
+    }
+
+    /// A replay has skipped a corrupt range, in which a transaction may have begun or ended.
+    public void missBatches() {
+        missedBatches = true;
+    }
+
+    public boolean hasMissedBatches() {
+        return missedBatches;
     }
 
     /// Whether a transaction is open, or a known producer has ended one.

@@ -222,6 +222,7 @@ public final class ProducerRecovery {
         private void skip(LogSegment segment, int position) throws CorruptLogException {
             if (skipped == null) {
                 skipped = "'" + segment.path() + "' is corrupt at byte " + position;
+                states.missBatches();
                 LOG.warn("{}. The state of producers is built without the batches there", skipped);
                 if (refuses && states.hasSeenTransactions()) {
                     throw unknownTransactions();

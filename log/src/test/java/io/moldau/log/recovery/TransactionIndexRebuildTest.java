@@ -130,6 +130,7 @@ class TransactionIndexRebuildTest {
             var log = new LogFixture(storage, DIRECTORY, time).log();
 
             assertThat(log.activeProducers()).as("bit %d", bit).hasSize(2).hasSameElementsAs(expected);
+            assertThat(log.isOutdated()).as("bit %d", bit).isFalse();
             assertThat(storage.readAll(INDEX))
                     .as("bit %d", bit)
                     .isNotEmpty()
@@ -184,6 +185,9 @@ class TransactionIndexRebuildTest {
 
         assertThat(log.logEndOffset()).isEqualTo(2_004);
         assertThat(log.activeProducers()).extracting(ActiveProducer::producerId).containsExactly(9L);
+        assertThat(log.isOutdated())
+                .as("to be copied again if another replica is in sync")
+                .isTrue();
     }
 
     @Test
@@ -193,5 +197,6 @@ class TransactionIndexRebuildTest {
         log.truncateTo(2_003);
 
         assertThat(log.view().firstUnstableOffset()).isEqualTo(1_001);
+        assertThat(log.isOutdated()).isTrue();
     }
 }
