@@ -1,5 +1,6 @@
 package io.moldau.metadata.quorum.ratis;
 
+import io.moldau.common.disk.DurableDirectories;
 import io.moldau.metadata.image.snapshot.ImageReader;
 import io.moldau.metadata.image.snapshot.ImageWriter;
 import io.moldau.metadata.quorum.AppliedMetadata;
@@ -162,6 +163,10 @@ final class RatisSnapshots implements SnapshotSource {
         DurableFiles.rename(ready.file(), file);
         storage.written(new SingleFileSnapshotInfo(new FileInfo(file, ready.digest()), ready.term(), ready.index()));
         return ready.index();
+    }
+
+    void createDirectory() throws IOException {
+        DurableDirectories.create(directory());
     }
 
     /// @throws IOException if the newest snapshot is missing or corrupt

@@ -124,6 +124,9 @@ final class SnapshotScheduler {
             snapshotAppliedBytes = machine.appliedBytes();
             snapshotNanos = start;
             snapshotIndex = position.index();
+            if (repair) {
+                snapshots.createDirectory();
+            }
             long bytes = snapshots.prepare(position);
             SnapshotSource.Snapshot latest = snapshots.latest();
             if (repair && latest != null && latest.index() == position.index()) {

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.util.FileUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -104,6 +105,11 @@ class CorruptLeaderFilesTest {
         }
         corrupt("current", "log_0-*", fault);
         corrupt("sm", "snapshot.*_{?,??,???}", fault);
+        if (fault == Fault.MISSING_FILE) {
+            for (Member member : quorum.running()) {
+                FileUtils.deleteFully(member.groupDirectory().resolve("sm"));
+            }
+        }
 
         quorum.start(IDS);
 
