@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// Reconstructs what a corrupt batch says about its producer. The checksum locates a single flipped bit, so such an
+/// Reconstructs what a corrupt batch says about its producer. The checksum locates a single wrong byte, so such an
 /// error needs no other replica. Changes no file: the batch is still never served.
 final class CorruptBatch {
 
@@ -40,16 +40,18 @@ final class CorruptBatch {
         prefix.flip().put(RecordBatch.MAGIC_OFFSET, RecordBatch.MAGIC_V2);
         int length = prefix.getInt(RecordBatch.LENGTH_OFFSET);
         boolean fits = fits(length);
-        if (fits && correctChecksummedBit(length)) {
+        if (fits && correctChecksummedByte(length)) {
             return batch(length);
         }
-        for (int bit = 0; bit < Integer.SIZE; bit++) {
-            int other = length ^ (1 << bit);
-            if (fits(other) && syndrome(other) == 0) {
-                return batch(other);
+        for (int shift = 0; shift < Integer.SIZE; shift += Byte.SIZE) {
+            for (int change = 1; change <= 0xFF; change++) {
+                int other = length ^ (change << shift);
+                if (fits(other) && syndrome(other) == 0) {
+                    return batch(other);
+                }
             }
         }
-        // Several bits are wrong. Corruption that began within the header would have reached its last field, the count.
+        // Probably records are wrong. A corrupt range that began in the header would reach its last field, the count.
         RecordBatch batch = fits ? batch(length) : null;
         return batch != null
                         && !batch.isControl()
@@ -70,25 +72,27 @@ final class CorruptBatch {
                 || (file.read(magic, next + RecordBatch.MAGIC_OFFSET) == 1 && magic.get(0) == RecordBatch.MAGIC_V2);
     }
 
-    /// @return whether at most one bit of the checksum and of the bytes that it covers is wrong
-    private boolean correctChecksummedBit(int length) throws IOException {
-        int syndrome = syndrome(length);
-        if (Integer.bitCount(syndrome) <= 1) {
-            return true;
-        }
-        // A CRC is linear: a flip of the last bit changes it by the polynomial, each earlier one by one more shift.
-        int change = CRC32C_POLYNOMIAL;
-        for (long bit = 8L * (RecordBatch.LOG_OVERHEAD + length) - 1;
-                bit >= 8L * RecordBatch.ATTRIBUTES_OFFSET;
-                bit--) {
-            if (change == syndrome) {
-                int index = (int) (bit / 8);
-                if (index < prefix.limit()) {
-                    prefix.put(index, (byte) (prefix.get(index) ^ (1 << (bit % 8))));
-                }
+    /// @return whether nothing is wrong but one byte of the checksum or of the prefix
+    private boolean correctChecksummedByte(int length) throws IOException {
+        int change = syndrome(length);
+        for (int shift = 0; shift < Integer.SIZE; shift += Byte.SIZE) {
+            if ((change & ~(0xFF << shift)) == 0) {
                 return true;
             }
-            change = (change >>> 1) ^ ((change & 1) == 0 ? 0 : CRC32C_POLYNOMIAL);
+        }
+        // A CRC is linear: run backwards up to the wrong byte, the difference of the checksums is that of the byte.
+        for (int index = RecordBatch.LOG_OVERHEAD + length - 1; index >= RecordBatch.ATTRIBUTES_OFFSET; index--) {
+            for (int bit = 0; bit < Byte.SIZE; bit++) {
+                change = change < 0 ? ((change ^ CRC32C_POLYNOMIAL) << 1) | 1 : change << 1;
+            }
+            if ((change & ~0xFF) == 0) {
+                // Among all bytes of a large batch, random corruption would often find a match.
+                if (index >= prefix.limit()) {
+                    return false;
+                }
+                prefix.put(index, (byte) (prefix.get(index) ^ change));
+                return true;
+            }
         }
         return false;
     }

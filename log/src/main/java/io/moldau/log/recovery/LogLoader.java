@@ -464,18 +464,35 @@ public final class LogLoader {
                 return new Boundary(found.intactPosition(), firstInDoubt);
             }
             var corrupt = CorruptBatch.reconstruct(segment.file(), found.position(), size);
-            return corrupt != null && corrupt.nextOffset() == firstInDoubt
+            return corrupt != null
+                            && (corrupt.nextOffset() == firstInDoubt
+                                    || found.firstOffset() + corrupt.lastOffsetDelta() + 1 == firstInDoubt)
                     ? new Boundary(found.position() + corrupt.sizeInBytes(), firstInDoubt)
                     : first;
         }
         if (!header.moveTo(found.position(), size)) {
             return first;
         }
+        var after = new Boundary(header.nextPosition(), firstInDoubt);
         if (header.lastOffset() < firstInDoubt) {
-            return new Boundary(header.nextPosition(), firstInDoubt);
+            return after;
         }
         long base = header.baseOffset();
-        return new Boundary(found.position(), base < firstInDoubt ? base : offsetAt(segment, found.position()));
+        long count = header.lastOffset() - base + 1;
+        long previousEnd = offsetAt(segment, found.position());
+        if (endsWithBatch(segment, firstInDoubt) && previousEnd + count == firstInDoubt) {
+            // Its offset is corrupt, which only a later batch could have shown. It must not move the log's end.
+            return after;
+        }
+        return new Boundary(found.position(), base < firstInDoubt ? base : previousEnd);
+    }
+
+    /// Whether a batch must end at that offset: the log once ended there, and no compaction can have followed.
+    private boolean endsWithBatch(LogSegment segment, long offset) {
+        return known.gapsAreLosses()
+                && offset == known.soundUpTo()
+                && offset > known.logStartOffset()
+                && segment == segments.getLast();
     }
 
     /// The offset a batch at this position would follow on.

@@ -28,6 +28,7 @@ class CorruptFlushedBatchTest {
 
     private enum Following {
         NOTHING,
+        A_POWER_CUT,
         UNFLUSHED_RECORDS,
         A_FLUSHED_SEGMENT
     }
@@ -50,13 +51,17 @@ class CorruptFlushedBatchTest {
         if (following == Following.UNFLUSHED_RECORDS) {
             fixture.append(fixture.batch(1));
         }
-        storage.killProcess();
+        if (following == Following.A_POWER_CUT) {
+            storage.cutPower(SimulatedStorage.Unforced.LOST);
+        } else {
+            storage.killProcess();
+        }
         storage.flipBit(SEGMENT, 8 * batch * batchBytes + bit);
         return fixture;
     }
 
     private static long end(Following following) {
-        return following == Following.NOTHING ? FLUSHED : FLUSHED + 1;
+        return following == Following.NOTHING || following == Following.A_POWER_CUT ? FLUSHED : FLUSHED + 1;
     }
 
     @ParameterizedTest

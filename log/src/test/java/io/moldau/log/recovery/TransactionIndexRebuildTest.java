@@ -120,12 +120,15 @@ class TransactionIndexRebuildTest {
     }
 
     @Test
-    void noFlippedBitChangesTheStateOfTransactions() throws Exception {
+    void noCorruptByteChangesTheStateOfTransactions() throws Exception {
         var intact = killedWithTransactions();
         var expected = new LogFixture(intact.storage(), DIRECTORY, time).log().activeProducers();
         for (long bit = 0; bit < 8 * intact.transactionBytes(); bit++) {
             var storage = killedWithTransactions().storage();
             storage.flipBit(SEGMENT, bit);
+            if (bit % 2 == 1) {
+                storage.flipBit(SEGMENT, bit - 1);
+            }
 
             var log = new LogFixture(storage, DIRECTORY, time).log();
 
@@ -143,7 +146,7 @@ class TransactionIndexRebuildTest {
         var storage = afterPowerCut();
         long producerId = 8L * (markerPosition(storage) + RecordBatch.PRODUCER_ID_OFFSET + 7);
         storage.flipBit(SEGMENT, producerId);
-        storage.flipBit(SEGMENT, producerId + 1);
+        storage.flipBit(SEGMENT, producerId - 8);
 
         assertThatThrownBy(() -> new LogFixture(storage, DIRECTORY, time).log().open())
                 .hasMessageContaining("state of its producers");
