@@ -397,10 +397,12 @@ final class RaftFiles {
     /// Notes what is in the log when nobody writes to it any more.
     ///
     /// @param committed the last entry that was applied
-    void seal(CommitMark.Mark committed) throws IOException {
+    /// @return whether the next start needs a snapshot in place of a corrupt or missing file
+    boolean seal(CommitMark.Mark committed) throws IOException {
         RaftLogFiles.Contents log =
                 RaftLogFiles.read(group.resolve("current"), committed, Long.MAX_VALUE - 1, List.of());
         writeSeals(log.seals());
         commitMark.write(new CommitMark.Mark(committed.term(), committed.index(), log.last(), committed.machineRun()));
+        return !log.obsolete().isEmpty();
     }
 }

@@ -932,11 +932,11 @@ public final class RatisQuorum implements MetadataQuorum {
         raiseStamp();
         try {
             CommitMark.Mark committed = commitMarking.committed();
-            if (current != null && whole && committed != null) {
-                files.seal(committed);
+            if (current != null && whole && committed != null && files.seal(committed)) {
+                snapshotScheduler.snapshotAtClose(committed.index());
             }
         } catch (IOException e) {
-            LOG.warn("the commit mark of the metadata log could not be stored", e);
+            LOG.warn("the commit mark or the last snapshot of the metadata log could not be stored", e);
         }
     }
 

@@ -138,6 +138,18 @@ class CorruptLeaderFilesTest {
         assertThat(quorum.running()).allMatch(member -> member.has("founded"));
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void aStopSavesTheMetadataOfAnUnreadableFile(Fault fault) throws Exception {
+        fillLog();
+        corrupt("current", "log_1[0-9]-*", fault);
+
+        quorum.stop(IDS);
+        quorum.start(IDS);
+
+        quorum.awaitEverywhere("last");
+    }
+
     @Test
     void aVoterThatIsAddedGetsASnapshotInPlaceOfUnreadableEntries() throws Exception {
         for (int id : IDS) {
