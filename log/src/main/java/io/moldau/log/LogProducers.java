@@ -4,6 +4,7 @@ import io.moldau.log.producer.ProducerSnapshot;
 import io.moldau.log.producer.ProducerStates;
 import io.moldau.log.producer.TransactionTerms;
 import io.moldau.log.producer.VerificationGuard;
+import io.moldau.log.recovery.BatchScan;
 import io.moldau.log.recovery.ProducerRecovery;
 import io.moldau.log.scrub.SegmentCheck;
 import io.moldau.log.segment.LogSegment;
@@ -37,7 +38,7 @@ final class LogProducers {
     private volatile boolean awaitsHighWatermark;
     private volatile int count;
     private volatile int openTransactions;
-    private volatile boolean incomplete;
+    private volatile boolean missedTransaction;
 
     LogProducers(LogHome home, LogEnvironment environment) {
         this.home = home;
@@ -131,23 +132,30 @@ final class LogProducers {
     void loaded(ProducerStates loaded, long snapshot) {
         states = loaded;
         newestSnapshot = snapshot;
-        checkComplete();
     }
 
-    private void checkComplete() {
-        if (states.hasMissedBatches()) {
-            incomplete = true;
-            environment.watchList().add(home.topicPartition());
+    /// Looks at the batches of a repaired segment that a replay had to skip.
+    void checkRepaired(LogSegment repaired) throws IOException {
+        int size = repaired.sizeInBytes();
+        int from = states.missedTo() <= repaired.baseOffset()
+                ? -1
+                : repaired.positionOf(
+                        states.missedFrom(), size, environment.scratch().get());
+        if (from >= 0) {
+            BatchScan.streaming().scan(repaired, from, size, false, (batch, _) -> {
+                boolean missed = batch.baseOffset() < states.missedTo();
+                if (missed && batch.isTransactional()) {
+                    missedTransaction = true;
+                    environment.watchList().add(home.topicPartition());
+                }
+                return missed;
+            });
         }
     }
 
-    /// Whether the states were built without some batches. A repair of those does not correct them.
-    boolean isIncomplete() {
-        return incomplete;
-    }
-
-    void acceptIncomplete() {
-        incomplete = false;
+    /// Whether the states lack a transactional batch of the log. Any thread may ask.
+    boolean hasMissedTransaction() {
+        return missedTransaction;
     }
 
     /// Learns the producers from the files anew, for a log that was cut.
@@ -169,7 +177,6 @@ final class LogProducers {
                         environment.time().milliseconds(),
                         environment.producerIdExpirationMs().getAsInt());
         newestSnapshot = offsets.isEmpty() ? -1 : offsets.last();
-        checkComplete();
         states.onHighWatermark(highWatermark);
         noteTransactions(starts.logStartOffset());
     }

@@ -228,17 +228,14 @@ public final class PartitionLog implements ScrubbedLog {
         return content.isRefusedWithKnownEnd();
     }
 
-    /// Whether it differs from the other replicas in dropped tombstones, or may do so in the state of its transactions,
+    /// Whether it differs from the other replicas in dropped tombstones, or in the state of its transactions,
     /// so that it must be copied again.
     public boolean isOutdated() {
-        return outdated || producers.isIncomplete();
+        return outdated || producers.hasMissedTransaction();
     }
 
     public void setOutdated(boolean isOutdated) {
         outdated = isOutdated;
-        if (!isOutdated) {
-            producers.acceptIncomplete();
-        }
         environment.watchList().add(topicPartition());
     }
 
@@ -696,7 +693,7 @@ public final class PartitionLog implements ScrubbedLog {
     ///
     /// @param restored the leader epochs of the batches from another replica, which may have compacted less
     public boolean replaceRepaired(SegmentSet seen, LogSegment old, LogSegment repaired, LeaderEpochHistory restored) {
-        return replacement().replace(seen.truncations(), List.of(old), repaired, restored);
+        return replacement().replaceRepaired(seen.truncations(), old, repaired, restored);
     }
 
     @Override

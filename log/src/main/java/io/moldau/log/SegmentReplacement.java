@@ -134,7 +134,20 @@ final class SegmentReplacement {
     }
 
     /// @param restored the leader epochs of batches that came from another replica
-    boolean replace(int seenTruncations, List<LogSegment> old, LogSegment cleaned, LeaderEpochHistory restored) {
+    boolean replaceRepaired(int seenTruncations, LogSegment old, LogSegment repaired, LeaderEpochHistory restored) {
+        content.lock();
+        try {
+            producers.checkRepaired(repaired);
+        } catch (IOException e) {
+            throw home.failed(e);
+        } finally {
+            content.unlock();
+        }
+        return replace(seenTruncations, List.of(old), repaired, restored);
+    }
+
+    private boolean replace(
+            int seenTruncations, List<LogSegment> old, LogSegment cleaned, LeaderEpochHistory restored) {
         var place = home.place();
         try {
             content.lock();

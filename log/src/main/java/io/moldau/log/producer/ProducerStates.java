@@ -27,7 +27,8 @@ public final class ProducerStates {
     // Transactions whose marker is in the log but not yet below the high watermark, in order of their markers.
     private final ArrayDeque<CompletedTransaction> unreplicated = new ArrayDeque<>();
     private final Verifications verifications = new Verifications();
-    private boolean missedBatches;
+    private long missedFrom = Long.MAX_VALUE;
+    private long missedTo = -1;
 
     /// [#check(RecordBatch, boolean, EndTransactionMarker, TransactionTerms)] without anything known of a transaction.
     public SequenceCheck check(RecordBatch batch, boolean fromClient, @Nullable EndTransactionMarker marker) {
@@ -240,13 +241,20 @@ public final class ProducerStates {
         return ongoing.isEmpty() ? completed.lastOffset() + 1 : ongoing.firstKey();
     }
 
-    /// A replay has skipped a corrupt range, in which a transaction may have begun or ended.
-    public void missBatches() {
-        missedBatches = true;
+    /// A replay has skipped the corrupt batches with these offsets, `to` exclusive.
+    public void missed(long from, long to) {
+        missedFrom = Math.min(missedFrom, from);
+        missedTo = Math.max(missedTo, to);
     }
 
-    public boolean hasMissedBatches() {
-        return missedBatches;
+    /// The first offset that a replay has skipped; [Long#MAX_VALUE] if there is none.
+    public long missedFrom() {
+        return missedFrom;
+    }
+
+    /// The offset after the last one.
+    public long missedTo() {
+        return missedTo;
     }
 
     /// Whether a transaction is open, or a known producer has ended one.

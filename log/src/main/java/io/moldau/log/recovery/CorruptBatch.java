@@ -14,6 +14,7 @@ final class CorruptBatch {
     /// Enough for a header, and for a whole transaction marker.
     private static final int PREFIX_BYTES = 256;
 
+    private static final int UNUSED_ATTRIBUTES = 0xFF80;
     private static final int CRC32C_POLYNOMIAL = 0x82F63B78;
 
     private final LogFile file;
@@ -30,16 +31,21 @@ final class CorruptBatch {
     /// @param end up to which byte the file counts
     /// @return the header as it was written, with the record of a control batch; null if that is unknown
     static @Nullable RecordBatch reconstruct(LogFile file, int position, int end) throws IOException {
-        return new CorruptBatch(file, position, end).reconstruct();
+        return new CorruptBatch(file, position, end).reconstruct(false);
     }
 
-    private @Nullable RecordBatch reconstruct() throws IOException {
+    /// The same for a batch whose successor may be torn.
+    static @Nullable RecordBatch reconstructLastFlushed(LogFile file, int position, int end) throws IOException {
+        return new CorruptBatch(file, position, end).reconstruct(true);
+    }
+
+    private @Nullable RecordBatch reconstruct(boolean nextMayBeTorn) throws IOException {
         if (file.read(prefix, position) < RecordBatch.HEADER_SIZE) {
             return null;
         }
         prefix.flip().put(RecordBatch.MAGIC_OFFSET, RecordBatch.MAGIC_V2);
         int length = prefix.getInt(RecordBatch.LENGTH_OFFSET);
-        boolean fits = fits(length);
+        boolean fits = nextMayBeTorn ? isWithinFile(length) : fits(length);
         if (fits && correctChecksummedByte(length)) {
             return batch(length);
         }
@@ -55,18 +61,24 @@ final class CorruptBatch {
         RecordBatch batch = fits ? batch(length) : null;
         return batch != null
                         && !batch.isControl()
+                        && (batch.attributes() & UNUSED_ATTRIBUTES) == 0
                         && batch.recordCount() > 0
                         && batch.recordCount() <= batch.lastOffsetDelta() + 1L
                 ? batch
                 : null;
     }
 
+    private boolean isWithinFile(int length) {
+        return length >= RecordBatch.HEADER_SIZE - RecordBatch.LOG_OVERHEAD
+                && length <= end - position - RecordBatch.LOG_OVERHEAD;
+    }
+
     /// Whether a batch of this length ends with the file or at what may be the next batch.
     private boolean fits(int length) throws IOException {
-        long next = (long) position + RecordBatch.LOG_OVERHEAD + length;
-        if (length < RecordBatch.HEADER_SIZE - RecordBatch.LOG_OVERHEAD || next > end) {
+        if (!isWithinFile(length)) {
             return false;
         }
+        long next = (long) position + RecordBatch.LOG_OVERHEAD + length;
         var magic = ByteBuffer.allocate(1);
         return next == end
                 || (file.read(magic, next + RecordBatch.MAGIC_OFFSET) == 1 && magic.get(0) == RecordBatch.MAGIC_V2);

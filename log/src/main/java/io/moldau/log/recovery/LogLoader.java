@@ -463,10 +463,11 @@ public final class LogLoader {
             if (header.moveTo(found.intactPosition(), size) && header.baseOffset() == firstInDoubt) {
                 return new Boundary(found.intactPosition(), firstInDoubt);
             }
-            var corrupt = CorruptBatch.reconstruct(segment.file(), found.position(), size);
+            var corrupt = CorruptBatch.reconstructLastFlushed(segment.file(), found.position(), size);
             return corrupt != null
                             && (corrupt.nextOffset() == firstInDoubt
-                                    || found.firstOffset() + corrupt.lastOffsetDelta() + 1 == firstInDoubt)
+                                    || (endsWithBatch(segment, firstInDoubt)
+                                            && found.firstOffset() + corrupt.lastOffsetDelta() + 1 == firstInDoubt))
                     ? new Boundary(found.position() + corrupt.sizeInBytes(), firstInDoubt)
                     : first;
         }
@@ -547,13 +548,13 @@ public final class LogLoader {
             }
         }
         var digest = known.digest();
-        if (digest == null) {
-            return true;
-        }
-        long sum = LogDigest.aborted(LogDigest.from(segments, digest.logStartOffset()), known.soundUpTo());
-        if (sum != digest.aborted()) {
+        boolean right = digest == null
+                ? new AbortCheck(segments, logStartOffset(), known.soundUpTo(), scratch).entriesFit()
+                : digest.aborted()
+                        == LogDigest.aborted(LogDigest.from(segments, digest.logStartOffset()), known.soundUpTo());
+        if (!right) {
             LOG.warn("The transaction indexes have changed, rebuilding them directory={}", directory);
         }
-        return sum == digest.aborted();
+        return right;
     }
 }

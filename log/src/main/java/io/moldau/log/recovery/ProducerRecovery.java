@@ -188,6 +188,8 @@ public final class ProducerRecovery {
                     skip(segment, at);
                     next = finder.find(segment, Math.max(nextOffset, logStartOffset), end, endOffset)
                             .intactPosition();
+                    var header = new BatchHeader(segment.file(), scratch);
+                    states.missed(nextOffset, next > at && header.moveTo(next, end) ? header.baseOffset() : endOffset);
                 }
                 at = next > at ? scan.scan(segment, next, end, true, visitor) : end;
             }
@@ -222,7 +224,6 @@ public final class ProducerRecovery {
         private void skip(LogSegment segment, int position) throws CorruptLogException {
             if (skipped == null) {
                 skipped = "'" + segment.path() + "' is corrupt at byte " + position;
-                states.missBatches();
                 LOG.warn("{}. The state of producers is built without the batches there", skipped);
                 if (refuses && states.hasSeenTransactions()) {
                     throw unknownTransactions();

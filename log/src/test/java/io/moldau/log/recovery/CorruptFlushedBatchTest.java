@@ -12,6 +12,7 @@ import io.moldau.wire.record.RecordBatch;
 import io.moldau.wire.record.RecordBatches;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -102,6 +103,22 @@ class CorruptFlushedBatchTest {
                 assertThat(refusal).as("bit %d", bit).hasMessageContainingAll(SEGMENT.toString(), "corrupt");
             }
         }
+    }
+
+    @Test
+    void aCorruptLastFlushedBatchIsKeptAlsoIfTheNextOneIsTorn() throws IOException {
+        var storage = new SimulatedStorage(time, new Random(1));
+        var fixture = new LogFixture(storage, DIRECTORY, time);
+        fixture.append(fixture.batch(1));
+        fixture.log().flush();
+        int flushed = (int) storage.size(SEGMENT);
+        fixture.append(fixture.batch(1));
+        fixture.dirs().checkpoint();
+        storage.cutPower(SimulatedStorage.Unforced.LOST);
+        storage.overwrite(SEGMENT, Arrays.copyOf(storage.readAll(SEGMENT), 2 * flushed));
+        storage.flipBit(SEGMENT, 8L * (flushed - 1));
+
+        assertThat(fixture.reopen().logEndOffset()).isEqualTo(1);
     }
 
     @Test

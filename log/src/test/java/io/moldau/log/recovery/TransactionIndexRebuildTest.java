@@ -133,7 +133,6 @@ class TransactionIndexRebuildTest {
             var log = new LogFixture(storage, DIRECTORY, time).log();
 
             assertThat(log.activeProducers()).as("bit %d", bit).hasSize(2).hasSameElementsAs(expected);
-            assertThat(log.isOutdated()).as("bit %d", bit).isFalse();
             assertThat(storage.readAll(INDEX))
                     .as("bit %d", bit)
                     .isNotEmpty()
@@ -188,9 +187,6 @@ class TransactionIndexRebuildTest {
 
         assertThat(log.logEndOffset()).isEqualTo(2_004);
         assertThat(log.activeProducers()).extracting(ActiveProducer::producerId).containsExactly(9L);
-        assertThat(log.isOutdated())
-                .as("to be copied again if another replica is in sync")
-                .isTrue();
     }
 
     @Test
@@ -200,6 +196,17 @@ class TransactionIndexRebuildTest {
         log.truncateTo(2_003);
 
         assertThat(log.view().firstUnstableOffset()).isEqualTo(1_001);
-        assertThat(log.isOutdated()).isTrue();
+    }
+
+    @Test
+    void aFlippedProducerIdInTheIndexIsFoundAfterAPowerCut() throws Exception {
+        var storage = afterPowerCut();
+        storage.delete(FOLDER.resolve("00000000000000000002.txnindex"));
+        byte[] intact = storage.readAll(INDEX);
+        storage.flipBit(INDEX, 8L * (Short.BYTES + Long.BYTES - 1));
+
+        new LogFixture(storage, DIRECTORY, time).log().open();
+
+        assertThat(storage.readAll(INDEX)).isEqualTo(intact);
     }
 }

@@ -12,6 +12,7 @@ import io.moldau.log.ReadOutcome;
 import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.storage.SimulatedStorage;
+import io.moldau.testing.MockTime;
 import io.moldau.testing.Seeds;
 import io.moldau.testing.StagesFaults;
 import io.moldau.wire.record.BatchBuilder;
@@ -21,6 +22,8 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @StagesFaults
 class MendingTest {
@@ -62,6 +65,36 @@ class MendingTest {
         assertThat(damaged.fixture.dirs().scrubber().scrubNext(pace, WEEK_MS)).isTrue();
         assertThat(damaged.log().damages()).isEmpty();
         assertThat(LogFixture.batches(damaged.log())).hasSize(damaged.written.size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aReplicaIsCopiedAgainIfItsReplaySkippedATransaction(boolean transactional) throws IOException {
+        var time = new MockTime();
+        var storage = new SimulatedStorage(time, new Random(1));
+        var fixture = new LogFixture(storage, DamagedLog.DIRECTORY, time);
+        fixture.append(fixture.producerBatch(9, 0, 0, 1, transactional));
+        var skipped = LogFixture.bytes(fixture.log(), 0, 1);
+        fixture.append(fixture.batch(1_000));
+        fixture.append(fixture.batch(1));
+        fixture.log().flush();
+        fixture.dirs().checkpoint();
+        fixture.append(fixture.batch(1));
+        storage.killProcess();
+        for (int i = RecordBatch.MAGIC_OFFSET; i < RecordBatch.HEADER_SIZE; i++) {
+            storage.flipBit(DamagedLog.PARTITION.resolve("00000000000000000000.log"), 8L * i + 6);
+        }
+        var log = fixture.reopen();
+        time.advanceMillis(WEEK_MS);
+        var scrubber = fixture.dirs().scrubber();
+        assertThat(scrubber.scrubNext(pace, WEEK_MS)).isTrue();
+        assertThat(log.isOutdated()).isFalse();
+
+        while (scrubber.mendNext((_, _, _) -> skipped.duplicate(), pace)) {}
+
+        assertThat(log.damages()).isEmpty();
+        log.setOutdated(false);
+        assertThat(log.isOutdated()).isEqualTo(transactional);
     }
 
     @Seeds(count = 30)
