@@ -145,8 +145,7 @@ public final class ProducerRecovery {
         }
 
         /// Makes unknown batches fatal in a log with transactions. One of them may have begun or ended a transaction,
-        /// so
-        /// open or aborted records could be delivered.
+        /// so open or aborted records could be delivered.
         void refuseUnknownTransactions() {
             refuses = true;
         }
