@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// since those files have no checksum. Used by one thread.
 final class AbortCheck {
 
-    /// Each takes two look-ups, which a start must wait for.
-    private static final int MAX_ENTRIES = 1_000;
+    /// Each takes about five random reads, and a start waits for those of every log.
+    private static final int MAX_ENTRIES = 16;
 
     private final List<LogSegment> segments;
     private final long fromOffset;
@@ -34,23 +34,20 @@ final class AbortCheck {
         int left = MAX_ENTRIES;
         for (LogSegment segment : segments.reversed()) {
             var entries = segment.transactionIndex().cursor(fromOffset);
-            long stable = Long.MIN_VALUE;
             for (var entry = entries.next(); entry != null && left > 0; entry = entries.next(), left--) {
-                // No transaction begins below the last stable offset of an earlier one.
-                if (entry.lastOffset() < toOffset && (entry.firstOffset() < stable || !fits(entry))) {
+                if (entry.lastOffset() < toOffset && !fits(entry)) {
                     return false;
                 }
-                stable = entry.lastStableOffset();
             }
         }
         return true;
     }
 
+    /// Not its last stable offset: a Kafka follower writes that of the end of the fetch.
     private boolean fits(TransactionIndex.Entry entry) throws IOException {
         RecordBatch marker = batchWith(entry.lastOffset());
         RecordBatch first = batchWith(entry.firstOffset());
-        return entry.lastStableOffset() <= entry.lastOffset() + 1
-                && (marker == null || (marker.isControl() && marker.producerId() == entry.producerId()))
+        return (marker == null || (marker.isControl() && marker.producerId() == entry.producerId()))
                 && (first == null
                         || (first.baseOffset() == entry.firstOffset()
                                 && !first.isControl()

@@ -209,4 +209,16 @@ class TransactionIndexRebuildTest {
 
         assertThat(storage.readAll(INDEX)).isEqualTo(intact);
     }
+
+    @Test
+    void theLastStableOffsetOfAKafkaFollowerCausesNoRebuild() throws Exception {
+        var storage = afterPowerCut();
+        storage.delete(FOLDER.resolve("00000000000000000002.txnindex"));
+        var index = ByteBuffer.wrap(storage.readAll(INDEX));
+        storage.overwrite(INDEX, index.putLong(index.limit() - Long.BYTES, 3).array());
+
+        new LogFixture(storage, DIRECTORY, time).log().open();
+
+        assertThat(storage.readAll(INDEX)).isEqualTo(index.array());
+    }
 }
