@@ -933,8 +933,13 @@ public final class RatisQuorum implements MetadataQuorum {
         try {
             CommitMark.Mark committed = commitMarking.committed();
             if (current != null && whole && committed != null && files.seal(committed)) {
-                snapshotScheduler.snapshotAtClose(committed.index());
+                // A repair may be writing the same file.
+                if (maintenance.awaitTermination(OPENING_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+                    snapshotScheduler.snapshotAtClose(committed.index());
+                }
             }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         } catch (IOException e) {
             LOG.warn("the commit mark or the last snapshot of the metadata log could not be stored", e);
         }

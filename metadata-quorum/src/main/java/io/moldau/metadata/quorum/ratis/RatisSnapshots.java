@@ -137,8 +137,10 @@ final class RatisSnapshots implements SnapshotSource {
     ///
     /// @return its size in bytes
     long prepare(AppliedMetadata.Position position) throws IOException {
-        Prepared done = write(position);
+        // First, since it may have the same name.
         discard(prepared);
+        prepared = null;
+        Prepared done = write(position);
         prepared = done;
         return Files.size(done.file());
     }
