@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// What a log knows of its producers, and the snapshots beside its segments that remember it.
@@ -39,6 +40,7 @@ final class LogProducers {
     private volatile int count;
     private volatile int openTransactions;
     private volatile boolean missedTransaction;
+    private final AtomicLong unreported = new AtomicLong(-1);
 
     LogProducers(LogHome home, LogEnvironment environment) {
         this.home = home;
@@ -132,6 +134,24 @@ final class LogProducers {
     void loaded(ProducerStates loaded, long snapshot) {
         states = loaded;
         newestSnapshot = snapshot;
+        noteMissed();
+    }
+
+    private void noteMissed() {
+        if (states.missedTo() >= 0) {
+            unreported.set(states.missedFrom());
+            environment.watchList().add(home.topicPartition());
+        }
+    }
+
+    /// Whether a replay has skipped a range for which no repair has been requested. Any thread may ask.
+    boolean hasUnreportedRange() {
+        return unreported.get() >= 0;
+    }
+
+    /// The first offset of that range, once; -1 if there is none.
+    long takeUnreportedRange() {
+        return unreported.getAndSet(-1);
     }
 
     /// Looks at the batches of a repaired segment that a replay had to skip.
@@ -177,6 +197,7 @@ final class LogProducers {
                         environment.time().milliseconds(),
                         environment.producerIdExpirationMs().getAsInt());
         newestSnapshot = offsets.isEmpty() ? -1 : offsets.last();
+        noteMissed();
         states.onHighWatermark(highWatermark);
         noteTransactions(starts.logStartOffset());
     }

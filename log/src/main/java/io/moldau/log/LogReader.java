@@ -239,8 +239,7 @@ final class LogReader {
                 if (entry.firstOffset() < upToOffset) {
                     found.add(new AbortedTransaction(entry.producerId(), entry.firstOffset()));
                 }
-                // Whatever ended later began at or after this entry's last stable offset.
-                if (entry.lastStableOffset() >= upToOffset || found.size() == limit) {
+                if (entry.laterBeginFrom() >= upToOffset || found.size() == limit) {
                     return found;
                 }
             }

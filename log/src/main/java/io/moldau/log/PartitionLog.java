@@ -245,7 +245,21 @@ public final class PartitionLog implements ScrubbedLog {
                 || !doomed.isEmpty()
                 || !damages().isEmpty()
                 || isOutdated()
+                || producers.hasUnreportedRange()
                 || refusal() != null;
+    }
+
+    /// Reads a range that the replay of producer state has skipped, which adds it to [#damages]. Its repair cannot wait
+    /// for a scrub, since a restart forgets the range.
+    ///
+    /// @throws ApiException as a read of corrupt records does
+    public void reportSkippedRange() {
+        long offset = producers.takeUnreportedRange();
+        if (offset >= 0
+                && readVerified(Math.max(offset, view().localLogStartOffset()), 1)
+                        instanceof ReadOutcome.Slice(var records)) {
+            records.release();
+        }
     }
 
     /// Whether anything was ever written.

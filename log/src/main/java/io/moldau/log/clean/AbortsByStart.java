@@ -58,9 +58,8 @@ final class AbortsByStart {
                         selected.remove();
                     }
                 }
-                // Whatever ended later began at or after this entry's last stable offset.
                 if (selected.size() == windowSize
-                        && entry.lastStableOffset() > selected.element().firstOffset()) {
+                        && entry.laterBeginFrom() > selected.element().firstOffset()) {
                     return selected;
                 }
             }

@@ -66,6 +66,11 @@ public final class LogScrubber {
         long nowMs = time.milliseconds();
         for (var log : dirs.watchedLogs()) {
             var partition = log.topicPartition();
+            try {
+                log.reportSkippedRange();
+            } catch (ApiException | StorageException e) {
+                LOG.debug("A skipped range cannot be read partition={}", partition, e);
+            }
             if (log.damages().isEmpty()) {
                 continue;
             }

@@ -89,7 +89,7 @@ public record SegmentPiece(ObjectContent records, PieceIndex index) {
                     found.add(new Aborted(entry.producerId(), entry.firstOffset(), entry.lastOffset()));
                 }
                 // Whatever ended later began at or after this entry's last stable offset.
-                if (entry.lastStableOffset() >= end) {
+                if (entry.laterBeginFrom() >= end) {
                     return found;
                 }
             }

@@ -239,6 +239,8 @@ public final class LogLoader {
             }
             if (name.endsWith(SegmentFiles.DELETED) || name.endsWith(SegmentFiles.CLEANED) || name.endsWith(".tmp")) {
                 storage.delete(directory.resolve(name));
+                // A kill may have come between the rename of a truncated segment and the fsync of the directory.
+                namesChanged |= name.endsWith(SegmentFiles.DELETED);
                 continue;
             }
             long snapshot = SegmentFiles.offsetOf(name, SegmentFiles.PRODUCER_SNAPSHOT);

@@ -63,6 +63,12 @@ public final class TransactionIndex {
     /// @param lastStableOffset of the log once this transaction counts as ended
     public record Entry(long producerId, long firstOffset, long lastOffset, long lastStableOffset) {
 
+        /// No transaction that ends later begins below this offset. A Kafka follower can store a greater last stable
+        /// offset: it ignores the same producer's next transaction if that came in the same fetch.
+        public long laterBeginFrom() {
+            return Math.min(lastStableOffset, lastOffset + 1);
+        }
+
         long digest() {
             return mix(mix(mix(mix(producerId) ^ firstOffset) ^ lastOffset) ^ lastStableOffset);
         }

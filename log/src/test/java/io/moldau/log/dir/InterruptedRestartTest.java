@@ -7,12 +7,13 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.moldau.log.LogFixture;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.MockTime;
+import io.moldau.testing.Seeds;
 import io.moldau.testing.StagesFaults;
 import java.nio.file.Path;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/// The clean shutdown marker and the journal cannot change in one step.
+/// Kills between two steps that belong together, and what the next starts make of them.
 @StagesFaults
 class InterruptedRestartTest {
 
@@ -43,6 +44,33 @@ class InterruptedRestartTest {
             assertThatThrownBy(
                             () -> new LogFixture(storage, DIRECTORY, time).log().open(), "step %d", step)
                     .hasMessageContaining("corrupt");
+        }
+    }
+
+    @Seeds(count = 20)
+    void aSegmentThatAKilledTruncationDroppedDoesNotReturnAfterAPowerCut(long seed) {
+        boolean killed = true;
+        for (int step = 1; killed; step++) {
+            var storage = new SimulatedStorage(time, new Random(seed * 7919));
+            var fixture = new LogFixture(storage, DIRECTORY, time);
+            fixture.append(fixture.batch(5));
+            fixture.log().roll();
+            fixture.append(fixture.batch(3));
+            fixture.log().flush();
+            fixture.dirs().checkpoint();
+            storage.crashAt(step);
+            var failure = catchThrowable(() -> fixture.log().truncateTo(5));
+            killed = storage.hasCrashed();
+            assertThat(killed || failure == null).as("%s", failure).isTrue();
+            storage.killProcess();
+            fixture.reopen().truncateTo(5);
+            fixture.append(fixture.batch(10));
+
+            storage.cutPower(SimulatedStorage.Unforced.RANDOM);
+
+            assertThat(LogFixture.records(fixture.reopen()).size())
+                    .as("step %d", step)
+                    .isIn(5, 15);
         }
     }
 }

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.moldau.log.AbortedTransaction;
 import io.moldau.log.LogFixture;
 import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.producer.ActiveProducer;
+import io.moldau.log.producer.CompletedTransaction;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.log.storage.SimulatedStorage.Unforced;
 import io.moldau.testing.MockTime;
@@ -16,6 +18,7 @@ import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -220,5 +223,21 @@ class TransactionIndexRebuildTest {
         new LogFixture(storage, DIRECTORY, time).log().open();
 
         assertThat(storage.readAll(INDEX)).isEqualTo(index.array());
+    }
+
+    @Test
+    void theLastStableOffsetOfAKafkaFollowerHidesNoLaterAbort() throws IOException {
+        var storage = new SimulatedStorage(time, new Random(1));
+        var fixture = new LogFixture(storage, DIRECTORY, time);
+        fixture.append(fixture.batch(1));
+        try (var pinned = Objects.requireNonNull(fixture.log().pinSegments())) {
+            var segment = pinned.segments().getFirst();
+            segment.addAborted(new CompletedTransaction(1, 0, 1, true), 4);
+            segment.addAborted(new CompletedTransaction(1, 2, 3, true), 4);
+        }
+
+        assertThat(fixture.log().abortedTransactions(0, 4))
+                .extracting(AbortedTransaction::firstOffset)
+                .containsExactly(0L, 2L);
     }
 }

@@ -85,9 +85,8 @@ class MendingTest {
             storage.flipBit(DamagedLog.PARTITION.resolve("00000000000000000000.log"), 8L * i + 6);
         }
         var log = fixture.reopen();
-        time.advanceMillis(WEEK_MS);
+        log.open();
         var scrubber = fixture.dirs().scrubber();
-        assertThat(scrubber.scrubNext(pace, WEEK_MS)).isTrue();
         assertThat(log.isOutdated()).isFalse();
 
         while (scrubber.mendNext((_, _, _) -> skipped.duplicate(), pace)) {}
