@@ -166,6 +166,10 @@ public final class FetchHandler implements RequestHandler<FetchRequestData> {
             for (FetchPartition it : topic.partitions()) {
                 FetchedPartition entry =
                         session.put(new FetchedPartition.Key(topic.topicId(), topic.topic(), it.partition()));
+                if (session.privileged() && entry.fetchOffset == it.fetchOffset()) {
+                    // A follower that repeats its position discards the responses to its earlier requests.
+                    entry.sentHighWatermark = -1L;
+                }
                 entry.fetchOffset = it.fetchOffset();
                 entry.followerStartOffset = it.logStartOffset();
                 entry.maxBytes = it.partitionMaxBytes();

@@ -157,6 +157,16 @@ class FollowerWatermarksTest {
         }
     }
 
+    @Test
+    void aFollowerThatRepeatsItsPositionGetsItAgain() {
+        append(0);
+        long end = partition(0).logEndOffset();
+        assertThat(fetch(0, Map.of(0, end))).containsEntry(0, end);
+
+        assertThat(fetch(1, Map.of(0, end))).containsExactly(Map.entry(0, end));
+        assertThat(fetch(1, Map.of())).isEmpty();
+    }
+
     /// A follower that becomes the leader of too few replicas serves only what it knows to be committed.
     @Test
     void theNextResponseCarriesItForWhicheverPartition() {
