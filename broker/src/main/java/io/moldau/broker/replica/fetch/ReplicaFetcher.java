@@ -128,6 +128,9 @@ final class ReplicaFetcher {
         /// Whether its records are known to be of the same history as those of this term's leader.
         private boolean compared;
 
+        /// Of a response that was discarded. The leader sends it again only if the position is repeated.
+        private long discardedHighWatermark = -1;
+
         Followed(Key key, Partition partition, FollowerTerm term) {
             this.key = key;
             this.partition = partition;
@@ -485,11 +488,18 @@ final class ReplicaFetcher {
                 .setSessionEpoch(sessionEpoch);
         long number = ++requests;
         Map<Uuid, ForgottenTopic> forgotten = new HashMap<>();
+        List<Followed> repeatNext = new ArrayList<>(0);
         for (Followed it : full ? followed.values() : touched) {
             holdBack(it);
             FetcherState state = it.fetching();
             if (state != null) {
-                if (full || it.isNews()) {
+                boolean lacksHighWatermark = it.discardedHighWatermark > it.partition.highWatermark();
+                if (lacksHighWatermark && !state.isSameAs(it.told)) {
+                    repeatNext.add(it);
+                } else {
+                    it.discardedHighWatermark = -1;
+                }
+                if (full || it.isNews() || lacksHighWatermark) {
                     it.toldStart = it.partition.logStartOffset();
                     add(request, it, state);
                     it.told = state;
@@ -502,6 +512,7 @@ final class ReplicaFetcher {
             }
         }
         touched.clear();
+        touched.addAll(repeatNext);
         if (!full) {
             for (Key key : toForget) {
                 forget(request, forgotten, key);
@@ -593,6 +604,9 @@ final class ReplicaFetcher {
                 // An answer to a question that was asked anew meanwhile is worth nothing.
                 if (it != null && asked != null && it.toldBy <= sent.number() && asked.isSameAs(it.told)) {
                     take(it, asked, data);
+                } else if (it != null && data.highWatermark() > it.partition.highWatermark()) {
+                    it.discardedHighWatermark = data.highWatermark();
+                    touched.add(it);
                 }
             }
         }
