@@ -83,9 +83,9 @@ final class RaftFiles {
             voters.read();
             List<Snapshot> damaged = new ArrayList<>();
             ImageReader.Loaded snapshot = newestSound(damaged);
-            RaftLogFiles.Contents log =
-                    RaftLogFiles.read(current, mark, snapshot == null ? -1 : snapshot.index(), readSeals());
-            checkNothingIsMissing(mark, snapshot, log, damaged);
+            long covered = snapshot == null ? -1 : snapshot.index();
+            RaftLogFiles.Contents log = RaftLogFiles.read(current, mark, covered, readSeals());
+            checkNothingIsMissing(mark, covered, log, damaged);
             long term = Math.max(
                     Math.max(log.lastTerm(), mark == null ? 0 : mark.term()), snapshot == null ? 0 : snapshot.term());
             restoreVote(current.resolve("raft-meta"), term);
@@ -110,12 +110,8 @@ final class RaftFiles {
     }
 
     private void checkNothingIsMissing(
-            CommitMark.@Nullable Mark mark,
-            ImageReader.@Nullable Loaded snapshot,
-            RaftLogFiles.Contents log,
-            List<Snapshot> damaged)
+            CommitMark.@Nullable Mark mark, long covered, RaftLogFiles.Contents log, List<Snapshot> damaged)
             throws IOException {
-        long covered = snapshot == null ? -1 : snapshot.index();
         if (log.first() > covered + 1) {
             throw new IOException(
                     damaged.isEmpty()
@@ -394,15 +390,30 @@ final class RaftFiles {
         logSeals.replace(content.array());
     }
 
-    /// Notes what is in the log when nobody writes to it any more.
+    /// Checks the log as the next start will. Changes nothing.
     ///
     /// @param committed the last entry that was applied
-    /// @return whether the next start needs a snapshot in place of a corrupt or missing file
-    boolean seal(CommitMark.Mark committed) throws IOException {
-        RaftLogFiles.Contents log =
-                RaftLogFiles.read(group.resolve("current"), committed, Long.MAX_VALUE - 1, List.of());
+    /// @param covered the last entry of the newest snapshot, -1 if there is none
+    /// @throws IOException if that start would be refused
+    RaftLogFiles.Contents verify(CommitMark.Mark committed, long covered) throws IOException {
+        RaftLogFiles.Contents log = RaftLogFiles.read(group.resolve("current"), committed, covered, List.of());
+        checkNothingIsMissing(committed, covered, log, List.of());
+        return log;
+    }
+
+    /// Notes what is in the log when nobody writes to it any more.
+    void seal(CommitMark.Mark committed, RaftLogFiles.Contents log) throws IOException {
         writeSeals(log.seals());
         commitMark.write(new CommitMark.Mark(committed.term(), committed.index(), log.last(), committed.machineRun()));
-        return !log.obsolete().isEmpty();
+    }
+
+    /// For a log that a snapshot covers entirely. The oldest file goes first, so that a crash leaves no gap.
+    void deleteLog() throws IOException {
+        Path current = group.resolve("current");
+        for (Path file : RaftLogFiles.files(current)) {
+            LOG.warn("{} is deleted: the log is corrupt, and a snapshot covers it", file);
+            Files.delete(file);
+        }
+        DurableFiles.syncDirectory(current);
     }
 }

@@ -54,6 +54,10 @@ final class RaftLogFiles {
         CorruptSegmentException(String message) {
             super(message);
         }
+
+        CorruptSegmentException(String message, IOException cause) {
+            super(message, cause);
+        }
     }
 
     private final CommitMark.@Nullable Mark mark;
@@ -107,6 +111,11 @@ final class RaftLogFiles {
         return new Contents(reading.first, reading.last, reading.lastTerm, List.copyOf(reading.seals), obsolete);
     }
 
+    /// The log's files, oldest first.
+    static List<Path> files(Path directory) throws IOException {
+        return segments(directory).stream().map(Segment::path).toList();
+    }
+
     private static List<Segment> segments(Path directory) throws IOException {
         List<Segment> segments = new ArrayList<>();
         try (Stream<Path> files = Files.list(directory)) {
@@ -126,7 +135,12 @@ final class RaftLogFiles {
     }
 
     private void read(Segment segment, boolean isNewest) throws IOException {
-        byte[] bytes = Files.readAllBytes(segment.path());
+        byte[] bytes;
+        try {
+            bytes = Files.readAllBytes(segment.path());
+        } catch (IOException e) {
+            throw new CorruptSegmentException(segment.path() + " cannot be read: " + e, e);
+        }
         int filled = bytes.length;
         while (filled > 0 && bytes[filled - 1] == 0) {
             filled--;

@@ -912,6 +912,7 @@ public final class RatisQuorum implements MetadataQuorum {
         }
         member.closing = true;
         admission.close();
+        RaftLog log = member.log();
         member.serving = null;
         maintenance.shutdown();
         awaitOpening();
@@ -930,13 +931,20 @@ public final class RatisQuorum implements MetadataQuorum {
             LOG.warn("a metadata snapshot is still being installed while the quorum closes");
         }
         raiseStamp();
+        if (current != null && whole) {
+            sealFiles(log == null ? Long.MAX_VALUE : log.getFlushIndex());
+        }
+    }
+
+    private void sealFiles(long flushedIndex) {
+        CommitMark.Mark committed = commitMarking.committed();
+        var check = new ShutdownCheck(files, snapshots, applied);
         try {
-            CommitMark.Mark committed = commitMarking.committed();
-            if (current != null && whole && committed != null && files.seal(committed)) {
-                // A repair may be writing the same file.
-                if (maintenance.awaitTermination(OPENING_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-                    snapshotScheduler.snapshotAtClose(committed.index());
-                }
+            // The maintenance thread may be writing the same snapshot.
+            if (committed != null
+                    && !check.sealIfIntact(committed)
+                    && maintenance.awaitTermination(OPENING_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+                check.repair(committed, flushedIndex);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -107,19 +107,6 @@ final class SnapshotScheduler {
         }
     }
 
-    /// Saves what is about to leave the memory. Ratis and the maintenance thread have stopped.
-    ///
-    /// @param committed the last index that Ratis has applied
-    void snapshotAtClose(long committed) throws IOException {
-        AppliedMetadata.Position position = applied.position();
-        SnapshotSource.Snapshot latest = snapshots.latest();
-        if (position.index() == committed && (latest == null || latest.index() < committed)) {
-            LOG.error("A file of the metadata log is corrupt or missing, so a snapshot replaces it. Check the disk");
-            snapshots.prepare(position);
-            snapshots.register(position);
-        }
-    }
-
     void snapshotNow(CompletableFuture<Long> done) {
         snapshot(false, done);
     }

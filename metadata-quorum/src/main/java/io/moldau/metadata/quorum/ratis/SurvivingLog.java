@@ -26,9 +26,10 @@ public final class SurvivingLog {
         var replay = new Replay();
         MetadataFiles.read(directory, replay);
         MetadataImage image = replay.delta.apply(replay.provenance);
+        String corruption = replay.corruption.isEmpty() ? replay.corruptSegment : replay.corruption;
         if (image.isEmpty()) {
-            if (!replay.corruption.isEmpty()) {
-                throw new IOException(replay.corruption);
+            if (!corruption.isEmpty()) {
+                throw new IOException(corruption);
             }
             return Optional.empty();
         }
@@ -38,7 +39,7 @@ public final class SurvivingLog {
                 QuorumDirectory.nodeIdOf(directory),
                 image,
                 replay.uncommitted,
-                replay.corruption));
+                corruption));
     }
 
     private static final class Replay implements MetadataFiles.Visitor {
@@ -48,6 +49,9 @@ public final class SurvivingLog {
         private boolean inLog;
         private int uncommitted;
         private String corruption = "";
+
+        /// Forgotten if a later entry shows that the snapshot covers what is unreadable.
+        private String corruptSegment = "";
 
         @Override
         public void snapshot(Path file, long index, int term) {
@@ -96,7 +100,9 @@ public final class SurvivingLog {
 
         private boolean isNext(long index) {
             if (index > nextIndex) {
-                corrupt("entry " + nextIndex + " is missing");
+                corrupt(corruptSegment.isEmpty() ? "entry " + nextIndex + " is missing" : corruptSegment);
+            } else {
+                corruptSegment = "";
             }
             if (index != nextIndex) {
                 return false;
@@ -107,11 +113,13 @@ public final class SurvivingLog {
 
         @Override
         public void damage(Path file, String reason) {
-            corrupt(file + " is corrupt: " + reason);
             if (!inLog) {
+                corrupt(file + " is corrupt: " + reason);
                 // The log may still reach back to its beginning.
                 provenance = MetadataProvenance.EMPTY;
                 nextIndex = 0;
+            } else if (corruptSegment.isEmpty()) {
+                corruptSegment = file + " is corrupt: " + reason;
             }
         }
 

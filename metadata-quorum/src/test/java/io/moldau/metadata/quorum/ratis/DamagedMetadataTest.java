@@ -29,6 +29,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -41,6 +42,7 @@ import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.apache.ratis.util.MD5FileUtil;
@@ -50,6 +52,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// What a voter does about files of its metadata that are damaged, missing, empty, older or somebody else's: it goes on
 /// with all it had, or refuses to start with the name of a file and what to do. `-Dmoldau.seeds=10000` tries more
@@ -444,5 +448,72 @@ class DamagedMetadataTest {
                         .resolve(newest)
                         .resolveSibling("damaged." + Path.of(newest).getFileName()))
                 .exists();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "log_inprogress, true",
+        "log_inprogress, false",
+        "log_[0-9], true",
+        "log_[0-9], false",
+        "snapshot[.0-9_]*$, true",
+        "snapshot[.0-9_]*$, false"
+    })
+    void aStopRepairsFilesFromMemory(String name, boolean deleted) throws Exception {
+        restore("commit.mark", content("commit.mark"));
+        MetadataImage before;
+        try (var voter = new Lone(1)) {
+            voter.append(voter.awaitReady(), config("last", "before the stop"));
+            before = voter.quorum.applied().image();
+            for (String file : read().keySet()) {
+                if (Pattern.compile(name).matcher(file).find()) {
+                    corrupt(directory.resolve(file), deleted);
+                }
+            }
+        }
+        try (var voter = new Lone(1)) {
+            int epoch = voter.awaitReady();
+            assertThat(voter.quorum.applied().image().sameContents(before)).isTrue();
+            voter.append(epoch, config("last", "after the stop"));
+            before = voter.quorum.applied().image();
+        }
+        try (var voter = new Lone(1)) {
+            voter.awaitReady();
+            assertThat(voter.quorum.applied().image().sameContents(before)).isTrue();
+        }
+    }
+
+    private static void corrupt(Path file, boolean deleted) throws IOException {
+        if (deleted) {
+            Files.delete(file);
+        } else {
+            byte[] bytes = Files.readAllBytes(file);
+            bytes[12] ^= 4;
+            Files.write(file, bytes, StandardOpenOption.WRITE);
+        }
+    }
+
+    @Test
+    void anUnreadableSegmentThatASnapshotCoversIsDeleted() throws IOException {
+        restore("commit.mark", content("commit.mark"));
+        Path oldest = RaftLogFiles.files(only("raft-meta").resolveSibling("")).getFirst();
+        Files.delete(oldest);
+        Files.createDirectory(oldest);
+        assertThat(check("a segment whose read fails")).isTrue();
+        assertThat(oldest).doesNotExist();
+    }
+
+    @Test
+    void aRecoveryReportsACorruptSegmentUnlessASnapshotCoversIt() throws IOException {
+        restore("commit.mark", content("commit.mark"));
+        List<Path> segments = RaftLogFiles.files(only("raft-meta").resolveSibling(""));
+        corrupt(segments.getFirst(), false);
+        var source = SurvivingLog.read(directory).orElseThrow();
+        assertThat(source.corruption()).isEmpty();
+        assertThat(source.image().sameContents(written)).isTrue();
+
+        corrupt(segments.getLast(), false);
+        assertThat(SurvivingLog.read(directory).orElseThrow().corruption())
+                .startsWith(segments.getLast() + " is corrupt");
     }
 }

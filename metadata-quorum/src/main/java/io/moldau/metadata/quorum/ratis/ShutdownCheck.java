@@ -1,0 +1,75 @@
+package io.moldau.metadata.quorum.ratis;
+
+import io.moldau.metadata.quorum.AppliedMetadata;
+import io.moldau.metadata.quorum.SnapshotSource;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Verifies a voter's files when it stops, and repairs them from the metadata in memory. A single node has no other
+/// copy, so the next start would be too late. Used by one thread, after Ratis has stopped.
+final class ShutdownCheck {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RatisQuorum.class);
+
+    private final RaftFiles files;
+    private final RatisSnapshots snapshots;
+    private final AppliedMetadata applied;
+
+    ShutdownCheck(RaftFiles files, RatisSnapshots snapshots, AppliedMetadata applied) {
+        this.files = files;
+        this.snapshots = snapshots;
+        this.applied = applied;
+    }
+
+    /// Seals the files if the next start will accept them.
+    ///
+    /// @return false if they need [#repair]
+    boolean sealIfIntact(CommitMark.Mark committed) throws IOException {
+        RaftLogFiles.Contents log;
+        try {
+            snapshots.verifyLatest();
+            log = files.verify(committed, snapshotIndex());
+        } catch (IOException e) {
+            LOG.error("A metadata file is corrupt or missing. Check the disk: {}", e.toString());
+            return false;
+        }
+        files.seal(committed, log);
+        return true;
+    }
+
+    /// Writes a snapshot, and deletes the log if it cannot be read and the snapshot covers it. No other thread may
+    /// write snapshots.
+    ///
+    /// @param flushedIndex the last entry that this voter may have acknowledged
+    /// @throws IOException if the files stay corrupt
+    void repair(CommitMark.Mark committed, long flushedIndex) throws IOException {
+        AppliedMetadata.Position position = applied.position();
+        if (position.index() != committed.index()) {
+            throw new IOException("the metadata in memory is at offset " + position.index() + ", not at "
+                    + committed.index() + ", so no snapshot can replace the files");
+        }
+        snapshots.createDirectory();
+        snapshots.prepare(position);
+        snapshots.register(position);
+        snapshots.verifyLatest();
+        LOG.warn("A metadata snapshot at offset {} replaces the corrupt or missing file", position.index());
+        RaftLogFiles.Contents log;
+        try {
+            log = files.verify(committed, position.index());
+        } catch (IOException e) {
+            if (flushedIndex > position.index()) {
+                // The leader may have committed those entries with this voter's acknowledgement.
+                throw e;
+            }
+            files.deleteLog();
+            log = files.verify(committed, position.index());
+        }
+        files.seal(committed, log);
+    }
+
+    private long snapshotIndex() {
+        SnapshotSource.Snapshot latest = snapshots.latest();
+        return latest == null ? -1 : latest.index();
+    }
+}
