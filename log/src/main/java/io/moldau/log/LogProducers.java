@@ -6,6 +6,7 @@ import io.moldau.log.producer.TransactionTerms;
 import io.moldau.log.producer.VerificationGuard;
 import io.moldau.log.recovery.BatchScan;
 import io.moldau.log.recovery.ProducerRecovery;
+import io.moldau.log.recovery.SkippedRangeFile;
 import io.moldau.log.scrub.SegmentCheck;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentFiles;
@@ -162,7 +163,7 @@ final class LogProducers {
                 : repaired.positionOf(
                         states.missedFrom(), size, environment.scratch().get());
         if (from >= 0) {
-            BatchScan.streaming().scan(repaired, from, size, false, (batch, _) -> {
+            BatchScan.streaming().scan(repaired, from, size, true, (batch, _) -> {
                 boolean missed = batch.baseOffset() < states.missedTo();
                 if (missed && batch.isTransactional()) {
                     missedTransaction = true;
@@ -227,6 +228,9 @@ final class LogProducers {
                 home.delete(home.snapshot(snapshot));
             }
         }
+        if (states.missedTo() >= 0) {
+            SkippedRangeFile.delete(environment.storage(), home.directory());
+        }
         newestSnapshot = restored.isEmpty() ? -1 : offset;
         states = restored.orElseGet(ProducerStates::new);
     }
@@ -257,6 +261,7 @@ final class LogProducers {
         if (offset == newestSnapshot) {
             return;
         }
+        SkippedRangeFile.save(environment.storage(), home.directory(), states);
         home.write(
                 home.snapshot(offset),
                 ProducerSnapshot.format(

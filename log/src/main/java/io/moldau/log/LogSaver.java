@@ -1,8 +1,10 @@
 package io.moldau.log;
 
 import io.moldau.log.PartitionLog.SummarySink;
+import io.moldau.log.recovery.AbortDigest;
 import io.moldau.log.recovery.LogDigest;
 import io.moldau.log.recovery.OpeningState;
+import io.moldau.log.storage.CorruptLogException;
 import io.moldau.log.storage.OutOfDescriptorsException;
 import java.io.IOException;
 import java.util.List;
@@ -67,9 +69,10 @@ final class LogSaver {
         flushUpTo(LogFlush.Extent.RECORDS, Long.MAX_VALUE);
     }
 
-    /// As [#flushRecords] for an open log, up to that offset. Writes nothing, so it works on a full disk.
+    /// As [#flushRecords], up to that offset. Writes nothing to an open log, so it works on a full disk.
     void flushRecordsBelow(long offset) {
         if (flush.flushedUpTo() < offset) {
+            openUnflushed(flush.flushedUpTo());
             flushUpTo(LogFlush.Extent.RECORDS, offset);
         }
     }
@@ -257,7 +260,19 @@ final class LogSaver {
                 true,
                 before.mayHaveGaps(),
                 view.sizeInBytes(),
-                current.open() ? digest(current) : before.digest());
+                current.open() ? digest(current) : before.digest(),
+                current.open() ? flushedAborts(current) : before.flushedAborts());
+    }
+
+    private @Nullable AbortDigest flushedAborts(LogState current) throws IOException {
+        var view = current.view();
+        try {
+            var digest = AbortDigest.of(List.of(current.segments()), view.localLogStartOffset(), view.recoveryPoint());
+            return digest.sum() == 0 ? null : digest;
+        } catch (CorruptLogException e) {
+            LOG.warn("The next start rebuilds a corrupt transaction index: {}", e.getMessage());
+            return new AbortDigest(view.localLogStartOffset(), view.recoveryPoint(), AbortDigest.CORRUPT);
+        }
     }
 
     private LogDigest digest(LogState current) throws IOException {

@@ -249,8 +249,8 @@ public final class PartitionLog implements ScrubbedLog {
                 || refusal() != null;
     }
 
-    /// Reads a range that the replay of producer state has skipped, which adds it to [#damages]. Its repair cannot wait
-    /// for a scrub, since a restart forgets the range.
+    /// Reads a range that the replay of producer state has skipped, which adds it to [#damages]. Until its repair, a
+    /// transaction may be missing from that state, so it cannot wait for a scrub.
     ///
     /// @throws ApiException as a read of corrupt records does
     public void reportSkippedRange() {
@@ -259,6 +259,7 @@ public final class PartitionLog implements ScrubbedLog {
                 && readVerified(Math.max(offset, view().localLogStartOffset()), 1)
                         instanceof ReadOutcome.Slice(var records)) {
             records.release();
+            replacement().checkRepairedEarlier(offset);
         }
     }
 
@@ -624,6 +625,10 @@ public final class PartitionLog implements ScrubbedLog {
     public void advanceLogStartOffset(long offset) {
         if (topicPartition().topic().equals(PRUNED_TOPIC)) {
             saver.flushRecords();
+        } else {
+            // A power loss could otherwise leave torn batches before live ones, where they hide those from every
+            // reader that begins at the start of the segment.
+            saver.flushRecordsBelow(offset);
         }
         truncation().advanceLogStart(offset);
     }

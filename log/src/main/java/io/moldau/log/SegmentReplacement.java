@@ -133,6 +133,21 @@ final class SegmentReplacement {
         return replace(seenTruncations, old, cleaned, LeaderEpochHistory.EMPTY);
     }
 
+    /// For a skipped range from that offset on, which was repaired before the last restart.
+    void checkRepairedEarlier(long offset) {
+        content.lock();
+        try {
+            var state = content.state();
+            for (int i = Math.max(state.floor(offset), 0); state.open() && i < state.segments().length; i++) {
+                producers.checkRepaired(state.segments()[i]);
+            }
+        } catch (IOException e) {
+            throw home.failed(e);
+        } finally {
+            content.unlock();
+        }
+    }
+
     /// @param restored the leader epochs of batches that came from another replica
     boolean replaceRepaired(int seenTruncations, LogSegment old, LogSegment repaired, LeaderEpochHistory restored) {
         content.lock();

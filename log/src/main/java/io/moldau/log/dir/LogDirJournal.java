@@ -6,6 +6,7 @@ import io.moldau.common.disk.FileFormat;
 import io.moldau.common.disk.NewerFormatException;
 import io.moldau.log.LogSummary;
 import io.moldau.log.LogView;
+import io.moldau.log.recovery.AbortDigest;
 import io.moldau.log.recovery.CleanShutdownMarker;
 import io.moldau.log.recovery.LogDigest;
 import io.moldau.log.storage.LogFile;
@@ -625,6 +626,13 @@ final class LogDirJournal {
             out.writeInt(digest.lastBatchPosition());
             out.writeInt(digest.lastBatchCrc());
         }
+        // Releases that do not know these fields ignore the rest of the frame.
+        var aborts = log.flushedAborts;
+        if (aborts != null) {
+            out.writeLong(aborts.logStartOffset());
+            out.writeLong(aborts.endOffset());
+            out.writeLong(aborts.sum());
+        }
     }
 
     private static void write(DataOutputStream out, TopicPartition partition) throws IOException {
@@ -821,6 +829,9 @@ final class LogDirJournal {
             if (in.hasRemaining() && in.get() != 0) {
                 log.digest = new LogDigest(
                         in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getInt(), in.getInt());
+            }
+            if (in.hasRemaining()) {
+                log.flushedAborts = new AbortDigest(in.getLong(), in.getLong(), in.getLong());
             }
             logs.put(partition, log);
             seen.add(partition);

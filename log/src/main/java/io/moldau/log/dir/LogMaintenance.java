@@ -82,6 +82,10 @@ public final class LogMaintenance {
             nextRetentionMs = Durations.afterMs(nowMs, config.retentionCheckIntervalMs());
             nextPressedRetentionMs = nowMs + PRESSED_RETENTION_MS;
             attempt(() -> dirs.runRetention(nowMs));
+            if (dirs.watchedLogs().stream().anyMatch(log -> log.hasDoomedFiles(Long.MIN_VALUE))) {
+                // Before the files go: with digests that still count their aborts, a start would read the whole log.
+                attempt(dirs::saveChanged);
+            }
         }
         if (nowMs >= nextProducerExpiryMs) {
             nextProducerExpiryMs = Durations.afterMs(nowMs, config.producerIdCheckIntervalMs());

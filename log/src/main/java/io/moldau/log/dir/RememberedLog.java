@@ -3,6 +3,7 @@ package io.moldau.log.dir;
 import io.moldau.common.Uuid;
 import io.moldau.log.LogSummary;
 import io.moldau.log.LogView;
+import io.moldau.log.recovery.AbortDigest;
 import io.moldau.log.recovery.LogDigest;
 import io.moldau.log.recovery.OpeningState;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,9 @@ final class RememberedLog {
     // What the files say, null if that is not known.
     @Nullable
     LogDigest digest;
+
+    @Nullable
+    AbortDigest flushedAborts;
     // Up to where the log was compacted.
     long cleanedUpTo = UNKNOWN;
     // Between batches offsets may be missing, by compaction here or at a leader.
@@ -56,6 +60,7 @@ final class RememberedLog {
         // The files have it all, and keep it unless the machine fails.
         durableUpTo = known.logEndOffset();
         digest = summary.opening().digest();
+        flushedAborts = summary.opening().flushedAborts();
         logStartOffset = known.localLogStartOffset();
         dirty = false;
         foreign &= known.recoveryPoint() < known.logEndOffset();
@@ -71,6 +76,9 @@ final class RememberedLog {
 
     /// Nothing at or behind `offset` may be believed without a look.
     void limitEnd(long offset) {
+        if (flushedAborts != null && offset < flushedAborts.endOffset()) {
+            flushedAborts = null;
+        }
         if (offset < view.logEndOffset()) {
             digest = null;
             // Where that offset is in the file is not known.
@@ -113,7 +121,8 @@ final class RememberedLog {
                 complete && !foreign,
                 mayHaveGaps,
                 dirty ? -1 : view.sizeInBytes(),
-                digest);
+                digest,
+                flushedAborts);
         return new LogSummary(
                 topicId, dirty ? null : view, view.recoveryPoint(), highWatermark, activeSizeInBytes, opening);
     }

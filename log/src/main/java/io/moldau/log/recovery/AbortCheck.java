@@ -8,34 +8,68 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// Compares transaction indexes with the batches that they name. For a log without a digest, as after a power loss,
-/// since those files have no checksum. Used by one thread.
+/// Verifies a log's transaction indexes, which have no checksum: by a digest from the journal, and where there is
+/// none, as for an adopted log, by the batches that some entries name. Used by one thread.
 final class AbortCheck {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LogLoader.class);
 
     /// Each takes about five random reads, and a start waits for those of every log.
     private static final int MAX_ENTRIES = 16;
 
     private final List<LogSegment> segments;
+    private final OpeningState known;
     private final long fromOffset;
-    private final long toOffset;
     private final ByteBuffer scratch;
 
-    /// @param toOffset exclusive; batches outside the range may be torn
-    AbortCheck(List<LogSegment> segments, long fromOffset, long toOffset, ByteBuffer scratch) {
+    /// @param segments at least one
+    AbortCheck(List<LogSegment> segments, OpeningState known, ByteBuffer scratch) {
         this.segments = segments;
-        this.fromOffset = fromOffset;
-        this.toOffset = toOffset;
+        this.known = known;
+        this.fromOffset = Math.max(known.logStartOffset(), segments.getFirst().baseOffset());
         this.scratch = scratch;
     }
 
-    /// Whether the entries fit, those of the newest segments first.
-    boolean entriesFit() throws IOException {
+    /// @return false if they must be rebuilt from the records
+    boolean indexesAreIntact() throws IOException {
+        for (int i = 0; i < segments.size(); i++) {
+            LogSegment segment = segments.get(i);
+            // An entry beyond the segment is from before a truncation.
+            if (!segment.transactionIndexIsSound(
+                    i + 1 < segments.size() ? segments.get(i + 1).baseOffset() : Long.MAX_VALUE)) {
+                LOG.warn(
+                        "Corrupt transaction index, rebuilding it file={}",
+                        segment.transactionIndex().path());
+                return false;
+            }
+        }
+        LogDigest all = known.digest();
+        AbortDigest digest = all == null
+                ? known.flushedAborts()
+                : new AbortDigest(all.logStartOffset(), known.soundUpTo(), all.aborted());
+        boolean intact = digest == null
+                ? entriesFit()
+                : digest.matches(segments) && (digest.endOffset() == known.soundUpTo() || entriesFit());
+        if (!intact) {
+            LOG.warn(
+                    "The transaction indexes have changed, rebuilding them directory={}",
+                    segments.getFirst().path().getParent());
+        }
+        return intact;
+    }
+
+    /// Those of the newest segments first. Batches at and after the sound offset may be torn.
+    private boolean entriesFit() throws IOException {
         int left = MAX_ENTRIES;
         for (LogSegment segment : segments.reversed()) {
             var entries = segment.transactionIndex().cursor(fromOffset);
-            for (var entry = entries.next(); entry != null && left > 0; entry = entries.next(), left--) {
-                if (entry.lastOffset() < toOffset && !fits(entry)) {
+            for (var entry = entries.next();
+                    entry != null && entry.lastOffset() < known.soundUpTo() && left > 0;
+                    entry = entries.next(), left--) {
+                if (!fits(entry)) {
                     return false;
                 }
             }

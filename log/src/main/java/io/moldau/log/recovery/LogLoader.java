@@ -155,7 +155,8 @@ public final class LogLoader {
                     0);
         }
         var epochsInFile = epochRecovery.readEpochs();
-        abortedAreKnown = !storage.exists(directory.resolve(REBUILD_MARKER)) && abortedAreRight();
+        abortedAreKnown = !storage.exists(directory.resolve(REBUILD_MARKER))
+                && new AbortCheck(segments, known, scratch).indexesAreIntact();
         if (!abortedAreKnown) {
             storage.replace(directory.resolve(REBUILD_MARKER), new byte[0], true);
         }
@@ -170,6 +171,10 @@ public final class LogLoader {
         refuseIfShort(endOffset, segments.getLast(), segments.getLast().sizeInBytes());
         if (!abortedAreKnown) {
             finishRebuild();
+        }
+        if (!known.clean() && known.digest() == null) {
+            // The process may have been killed between a truncation and its fsync.
+            segments.getLast().file().force();
         }
         long logStartOffset = logStartOffset();
         if (logStartOffset > endOffset) {
@@ -234,7 +239,7 @@ public final class LogLoader {
         namesChanged |= new SwapRecovery(storage, directory, scan).completeSwaps();
         var names = storage.list(directory);
         for (var name : names) {
-            if (name.equals(REBUILD_MARKER)) {
+            if (name.equals(REBUILD_MARKER) || name.equals(SkippedRangeFile.NAME)) {
                 continue;
             }
             if (name.endsWith(SegmentFiles.DELETED) || name.endsWith(SegmentFiles.CLEANED) || name.endsWith(".tmp")) {
@@ -534,29 +539,5 @@ public final class LogLoader {
         }
         segments.add(LogSegment.create(storage, directory, offset, nowMs));
         namesChanged = true;
-    }
-
-    // ---- transaction indexes
-
-    /// Whether the transaction indexes say what they said when it was written down; if that is not
-    /// known, whether each of them can be right.
-    private boolean abortedAreRight() throws IOException {
-        for (var segment : segments) {
-            if (!segment.transactionIndexIsSound(Long.MAX_VALUE)) {
-                LOG.warn(
-                        "Corrupt transaction index, rebuilding it file={}",
-                        segment.transactionIndex().path());
-                return false;
-            }
-        }
-        var digest = known.digest();
-        boolean right = digest == null
-                ? new AbortCheck(segments, logStartOffset(), known.soundUpTo(), scratch).entriesFit()
-                : digest.aborted()
-                        == LogDigest.aborted(LogDigest.from(segments, digest.logStartOffset()), known.soundUpTo());
-        if (!right) {
-            LOG.warn("The transaction indexes have changed, rebuilding them directory={}", directory);
-        }
-        return right;
     }
 }

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 ///     follow on the one before is damaged
 /// @param sizeInBytes of all segments together if `clean`, -1 if it is not known
 /// @param digest what the files must say up to `soundUpTo`, null if it is not known
+/// @param flushedAborts of the aborts below the recovery point, which a power loss does not change; null if there
+///     are none, or they are not known
 public record OpeningState(
         boolean clean,
         long soundUpTo,
@@ -25,8 +27,32 @@ public record OpeningState(
         boolean complete,
         boolean mayHaveGaps,
         long sizeInBytes,
-        @Nullable LogDigest digest) {
+        @Nullable LogDigest digest,
+        @Nullable AbortDigest flushedAborts) {
 
     /// Nothing is known: every batch is checked.
     public static final OpeningState UNKNOWN = new OpeningState(false, 0, 0, 0, false, false, true, -1, null);
+
+    public OpeningState(
+            boolean clean,
+            long soundUpTo,
+            long durableUpTo,
+            long logStartOffset,
+            boolean gapsAreLosses,
+            boolean complete,
+            boolean mayHaveGaps,
+            long sizeInBytes,
+            @Nullable LogDigest digest) {
+        this(
+                clean,
+                soundUpTo,
+                durableUpTo,
+                logStartOffset,
+                gapsAreLosses,
+                complete,
+                mayHaveGaps,
+                sizeInBytes,
+                digest,
+                null);
+    }
 }

@@ -292,10 +292,12 @@ public final class ProducerRecovery {
         /// The log ends here: snapshots that are of no use for it go.
         ProducerStates finish(long endOffset) throws IOException {
             for (long behindEnd : List.copyOf(snapshots.tailSet(endOffset, false))) {
+                empty(behindEnd);
                 delete(behindEnd);
             }
             removeStray();
             ProducerStates result = isOutdated(endOffset) ? fromSegmentsAlone(endOffset) : states;
+            SkippedRangeFile.restore(storage, directory, result, logStartOffset, endOffset);
             memory.fitLoading(result, nowMs);
             result.loadedAt(nowMs, memory.coarseNowMs());
             return result;
@@ -344,6 +346,16 @@ public final class ProducerRecovery {
             if (!ofSegment && offset != newest) {
                 delete(offset);
             }
+        }
+    }
+
+    /// A power loss can undo the deletion of a snapshot of truncated records. Once the log has grown past its offset,
+    /// it would pass for the state of the new ones.
+    private void empty(long offset) throws IOException {
+        var path = SegmentFiles.path(directory, offset, SegmentFiles.PRODUCER_SNAPSHOT);
+        try (var file = storage.open(path, LogStorage.Access.READ_WRITE)) {
+            file.truncate(0);
+            file.force();
         }
     }
 

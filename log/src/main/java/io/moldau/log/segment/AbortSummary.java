@@ -70,7 +70,11 @@ record AbortSummary(
     }
 
     long digestOf(int block) {
-        long through = 2 * block < blocks.length ? blocks[2 * block + 1] : digest;
-        return through - (block == 0 ? 0 : blocks[2 * block - 1]);
+        return digestThrough(block) - (block == 0 ? 0 : digestThrough(block - 1));
+    }
+
+    /// Of that block and all before it.
+    long digestThrough(int block) {
+        return 2 * block < blocks.length ? blocks[2 * block + 1] : digest;
     }
 }

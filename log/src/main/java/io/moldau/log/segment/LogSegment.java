@@ -368,6 +368,10 @@ public final class LogSegment {
     public void truncateAt(int position, long endOffset, ByteBuffer scratch) throws IOException {
         indexer.ensureIndexes();
         if (position < size) {
+            if (indexes.transactions.truncateTo(endOffset)) {
+                // If the log rolls at this offset, no later flush covers the file.
+                indexes.transactions.force();
+            }
             truncateToPosition(position, endOffset, scratch);
         }
     }

@@ -84,11 +84,21 @@ public final class TransactionIndex {
     ///
     /// @param below only entries whose marker lies below this offset count
     /// @throws CorruptLogException if the file is damaged
-    public long digest(long below) throws IOException {
-        long sum = state().summary().digest();
-        var later = cursor(below);
-        for (var entry = later.next(); entry != null; entry = later.next()) {
-            sum -= entry.digest();
+    public synchronized long digest(long below) throws IOException {
+        var known = state();
+        var summary = known.summary();
+        if (!summary.hasMarkerFrom(below)) {
+            return summary.digest();
+        }
+        if (below <= summary.firstMarker()) {
+            return 0;
+        }
+        // At most one block is read, however many entries follow.
+        long sum = below > known.tailAbove() ? summary.digest() : summary.digestThrough(summary.blockOf(below));
+        var block = blockFrom(known, below);
+        while (block.hasRemaining()) {
+            var entry = decode(block);
+            sum -= entry.lastOffset() >= below ? entry.digest() : 0;
         }
         return sum;
     }
@@ -334,9 +344,11 @@ public final class TransactionIndex {
     }
 
     /// Keeps the transactions whose marker lies below `offset`.
-    synchronized void truncateTo(long offset) throws IOException {
+    ///
+    /// @return whether there were others
+    synchronized boolean truncateTo(long offset) throws IOException {
         if (!state().summary().hasMarkerFrom(offset)) {
-            return;
+            return false;
         }
         var kept = AbortSummary.EMPTY;
         var all = cursor(Long.MIN_VALUE);
@@ -346,6 +358,7 @@ public final class TransactionIndex {
         openFile().truncate((long) kept.count() * ENTRY_BYTES);
         unforced = true;
         state = State.withoutTail(kept);
+        return true;
     }
 
     /// Forgets everything, whatever the file holds.

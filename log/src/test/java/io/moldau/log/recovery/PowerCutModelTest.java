@@ -8,6 +8,7 @@ import io.moldau.log.LogFixture;
 import io.moldau.log.LogView;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.append.AppendOrigin;
+import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.log.storage.SimulatedStorage.Unforced;
 import io.moldau.testing.MockTime;
@@ -15,11 +16,15 @@ import io.moldau.testing.Seeds;
 import io.moldau.testing.StagesFaults;
 import io.moldau.wire.record.BatchBuilder;
 import io.moldau.wire.record.RecordBatch;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
+import java.util.TreeMap;
 
 /// Power cuts at any time, without a flush before them, between DeleteRecords, retention, kills and clean stops. The
 /// log always opens, and has an unchanged prefix of its records that includes all flushed ones.
@@ -174,5 +179,27 @@ class PowerCutModelTest {
             assertThat(log.leaderEpochs().epochForOffset(batch.lastOffset())).isEqualTo(batch.partitionLeaderEpoch());
         }
         assertThat(log.leaderEpochs().latestEpoch()).isLessThanOrEqualTo(epoch);
+        hasNoTornBatchBeforeALiveOne(log);
+    }
+
+    /// A move, an upload and the search by time read a segment from its start.
+    private void hasNoTornBatchBeforeALiveOne(PartitionLog log) {
+        if (log.logStartOffset() == log.logEndOffset()) {
+            return;
+        }
+        var segments = new TreeMap<Long, byte[]>();
+        try {
+            disk.files(Path.of("/data/topic-0"))
+                    .forEach((name, bytes) -> segments.put(SegmentFiles.offsetOf(name, SegmentFiles.LOG), bytes));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        var bytes = ByteBuffer.wrap(Objects.requireNonNull(segments.floorEntry(log.logStartOffset()))
+                .getValue());
+        while (bytes.hasRemaining()) {
+            var batch = RecordBatch.at(bytes);
+            assertThat(batch.isCrcValid()).as("byte %d", bytes.position()).isTrue();
+            bytes.position(bytes.position() + batch.sizeInBytes());
+        }
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.moldau.log.AbortedTransaction;
+import io.moldau.log.LogConfig;
 import io.moldau.log.LogFixture;
 import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.producer.ActiveProducer;
@@ -12,6 +13,7 @@ import io.moldau.log.producer.CompletedTransaction;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.log.storage.SimulatedStorage.Unforced;
 import io.moldau.testing.MockTime;
+import io.moldau.testing.Seeds;
 import io.moldau.testing.StagesFaults;
 import io.moldau.wire.record.ControlRecord;
 import io.moldau.wire.record.RecordBatch;
@@ -21,6 +23,8 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Recovery builds the state of transactions again. No aborted or open one may be forgotten.
 @StagesFaults
@@ -34,11 +38,15 @@ class TransactionIndexRebuildTest {
     private final MockTime time = new MockTime();
 
     private void appendAborted(LogFixture fixture) {
-        fixture.append(fixture.producerBatch(9, 0, 0, 1, true));
+        appendAborted(fixture, 9);
+    }
+
+    private void appendAborted(LogFixture fixture, long producerId) {
+        fixture.append(fixture.producerBatch(producerId, 0, 0, 1, true));
         var abort = new ControlRecord.EndTransaction(false, 1);
         fixture.log()
                 .appendAsLeader(
-                        ControlRecord.endTransactionBatch(9, (short) 0, time.milliseconds(), abort),
+                        ControlRecord.endTransactionBatch(producerId, (short) 0, time.milliseconds(), abort),
                         LogFixture.EPOCH,
                         AppendOrigin.TRANSACTION_MARKER,
                         time.milliseconds());
@@ -99,10 +107,6 @@ class TransactionIndexRebuildTest {
         assertThat(fixture.reopen().view().firstUnstableOffset()).isEqualTo(2);
     }
 
-    private static int markerPosition(SimulatedStorage storage) throws IOException {
-        return RecordBatch.at(ByteBuffer.wrap(storage.readAll(SEGMENT))).sizeInBytes();
-    }
-
     /// An aborted and an open transaction, flushed but in no producer snapshot, and the transaction index is lost.
     private record Killed(SimulatedStorage storage, long transactionBytes) {}
 
@@ -146,9 +150,7 @@ class TransactionIndexRebuildTest {
     @Test
     void aRebuildFromAnUnreadableMarkerRefusesTheLog() throws Exception {
         var storage = afterPowerCut();
-        long producerId = 8L * (markerPosition(storage) + RecordBatch.PRODUCER_ID_OFFSET + 7);
-        storage.flipBit(SEGMENT, producerId);
-        storage.flipBit(SEGMENT, producerId - 8);
+        corruptFirstMarker(storage, SEGMENT);
 
         assertThatThrownBy(() -> new LogFixture(storage, DIRECTORY, time).log().open())
                 .hasMessageContaining("state of its producers");
@@ -201,10 +203,21 @@ class TransactionIndexRebuildTest {
         assertThat(log.view().firstUnstableOffset()).isEqualTo(1_001);
     }
 
+    /// As Kafka leaves it: without a journal, and so without a digest.
+    private SimulatedStorage adopted() throws IOException {
+        var storage = new SimulatedStorage(time, new Random(1));
+        var fixture = new LogFixture(storage, DIRECTORY, time);
+        appendAborted(fixture);
+        fixture.log().roll();
+        fixture.append(fixture.batch(1));
+        fixture.dirs().close();
+        storage.delete(DIRECTORY.resolve("moldau-log-checkpoint"));
+        return storage;
+    }
+
     @Test
-    void aFlippedProducerIdInTheIndexIsFoundAfterAPowerCut() throws Exception {
-        var storage = afterPowerCut();
-        storage.delete(FOLDER.resolve("00000000000000000002.txnindex"));
+    void aFlippedProducerIdInTheIndexOfAnAdoptedLogIsFound() throws Exception {
+        var storage = adopted();
         byte[] intact = storage.readAll(INDEX);
         storage.flipBit(INDEX, 8L * (Short.BYTES + Long.BYTES - 1));
 
@@ -215,8 +228,7 @@ class TransactionIndexRebuildTest {
 
     @Test
     void theLastStableOffsetOfAKafkaFollowerCausesNoRebuild() throws Exception {
-        var storage = afterPowerCut();
-        storage.delete(FOLDER.resolve("00000000000000000002.txnindex"));
+        var storage = adopted();
         var index = ByteBuffer.wrap(storage.readAll(INDEX));
         storage.overwrite(INDEX, index.putLong(index.limit() - Long.BYTES, 3).array());
 
@@ -239,5 +251,110 @@ class TransactionIndexRebuildTest {
         assertThat(fixture.log().abortedTransactions(0, 4))
                 .extracting(AbortedTransaction::firstOffset)
                 .containsExactly(0L, 2L);
+    }
+
+    /// Flushed aborts, and later ones that a power cut takes, in the same segment or the next.
+    private LogFixture withManyAborts(SimulatedStorage storage, int flushed, int later, boolean rolled) {
+        var fixture = new LogFixture(storage, DIRECTORY, time);
+        for (int i = 0; i < flushed + later; i++) {
+            if (i == flushed) {
+                if (rolled) {
+                    fixture.log().roll();
+                }
+                fixture.log().flush();
+            }
+            appendAborted(fixture, i);
+        }
+        fixture.dirs().checkpoint();
+        return fixture;
+    }
+
+    @Seeds(count = 60)
+    void anyFlippedBitOfAFlushedEntryIsFoundAfterAPowerCut(long seed) throws IOException {
+        var random = new Random(seed);
+        var storage = new SimulatedStorage(time, random);
+        int flushed = 1 + random.nextInt(300);
+        var fixture = withManyAborts(storage, flushed, 1 + random.nextInt(200), random.nextBoolean());
+        storage.cutPower(Unforced.LOST);
+        byte[] intact = storage.readAll(INDEX);
+        storage.flipBit(INDEX, random.nextInt(8 * intact.length));
+
+        assertThat(fixture.reopen().abortedTransactions(0, 2L * flushed)).hasSize(flushed);
+        assertThat(storage.readAll(INDEX)).isEqualTo(intact);
+    }
+
+    /// A rebuild would refuse the log for this marker.
+    private static void corruptFirstMarker(SimulatedStorage storage, Path segment) throws IOException {
+        int marker = RecordBatch.at(ByteBuffer.wrap(storage.readAll(segment))).sizeInBytes();
+        long producerId = 8L * (marker + RecordBatch.PRODUCER_ID_OFFSET + 7);
+        storage.flipBit(segment, producerId);
+        storage.flipBit(segment, producerId - 8);
+    }
+
+    @Seeds(count = 30)
+    void intactEntriesAreNotRebuiltAfterAPowerCut(long seed) throws IOException {
+        var random = new Random(seed);
+        var storage = new SimulatedStorage(time, random);
+        var fixture = new LogFixture(storage, DIRECTORY, time);
+        appendAborted(fixture, 1_000);
+        fixture.log().roll();
+        int flushed = 1 + random.nextInt(300);
+        int all = flushed + 1 + random.nextInt(200);
+        for (int i = 0; i < all; i++) {
+            if (i == flushed) {
+                fixture.log().flush();
+            }
+            appendAborted(fixture, i);
+        }
+        fixture.dirs().checkpoint();
+        storage.cutPower(Unforced.LOST);
+        corruptFirstMarker(storage, SEGMENT);
+
+        assertThat(fixture.reopen().abortedTransactions(0, 2L * flushed + 2)).hasSize(flushed + 1);
+    }
+
+    @Test
+    void aKillAfterRetentionCausesNoRebuild() throws IOException {
+        var storage = new SimulatedStorage(time, new Random(1));
+        var fixture = new LogFixture(storage, DIRECTORY, time)
+                .config(LogConfig.DEFAULTS.toBuilder().retentionMs(60_000).build());
+        appendAborted(fixture, 1);
+        fixture.log().roll();
+        time.advanceMillis(40_000);
+        appendAborted(fixture, 2);
+        fixture.log().roll();
+        fixture.append(fixture.batch(1));
+        fixture.log().setHighWatermark(5);
+        time.advanceMillis(30_000);
+        fixture.dirs().runMaintenance(time.milliseconds());
+        storage.killProcess();
+        assertThat(storage.exists(SEGMENT)).isFalse();
+        corruptFirstMarker(storage, FOLDER.resolve("00000000000000000002.log"));
+
+        assertThat(fixture.reopen().abortedTransactions(2, 5)).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aTruncatedAbortDoesNotComeBack(boolean writtenByEarlierRelease) throws IOException {
+        var storage = new SimulatedStorage(time, new Random(1));
+        var fixture = new LogFixture(storage, DIRECTORY, time);
+        appendAborted(fixture);
+        fixture.log().flush();
+        fixture.dirs().checkpoint();
+        byte[] before = storage.readAll(INDEX);
+        fixture.log().truncateTo(1);
+        fixture.log().roll();
+        storage.cutPower(Unforced.LOST);
+        assertThat(storage.readAll(INDEX)).isEmpty();
+        if (writtenByEarlierRelease) {
+            storage.overwrite(INDEX, before);
+        }
+
+        var log = fixture.reopen();
+        log.open();
+
+        assertThat(storage.readAll(INDEX)).isEmpty();
+        assertThat(log.openTransactions()).isOne();
     }
 }

@@ -23,7 +23,7 @@ import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @StagesFaults
 class MendingTest {
@@ -68,8 +68,9 @@ class MendingTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aReplicaIsCopiedAgainIfItsReplaySkippedATransaction(boolean transactional) throws IOException {
+    @CsvSource({"true, false", "true, true", "false, false", "false, true"})
+    void aReplicaIsCopiedAgainIfItsReplaySkippedATransaction(boolean transactional, boolean restarts)
+            throws IOException {
         var time = new MockTime();
         var storage = new SimulatedStorage(time, new Random(1));
         var fixture = new LogFixture(storage, DamagedLog.DIRECTORY, time);
@@ -86,6 +87,11 @@ class MendingTest {
         }
         var log = fixture.reopen();
         log.open();
+        if (restarts) {
+            fixture.dirs().close();
+            log = fixture.reopen();
+            log.open();
+        }
         var scrubber = fixture.dirs().scrubber();
         assertThat(log.isOutdated()).isFalse();
 
@@ -94,6 +100,13 @@ class MendingTest {
         assertThat(log.damages()).isEmpty();
         log.setOutdated(false);
         assertThat(log.isOutdated()).isEqualTo(transactional);
+
+        fixture.dirs().close();
+        log = fixture.reopen();
+        log.open();
+        assertThat(fixture.dirs().scrubber().mendNext((_, _, _) -> skipped.duplicate(), pace))
+                .isFalse();
+        assertThat(log.isOutdated()).as("after a restart before the copy").isEqualTo(transactional);
     }
 
     @Seeds(count = 30)
