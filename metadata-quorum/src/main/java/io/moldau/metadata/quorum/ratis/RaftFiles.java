@@ -401,6 +401,11 @@ final class RaftFiles {
         return log;
     }
 
+    /// Has the next start refuse a log that ends before the mark.
+    void mark(CommitMark.Mark committed) throws IOException {
+        commitMark.write(committed);
+    }
+
     /// Notes what is in the log when nobody writes to it any more.
     void seal(CommitMark.Mark committed, RaftLogFiles.Contents log) throws IOException {
         writeSeals(log.seals());

@@ -931,20 +931,20 @@ public final class RatisQuorum implements MetadataQuorum {
             LOG.warn("a metadata snapshot is still being installed while the quorum closes");
         }
         raiseStamp();
-        if (current != null && whole) {
-            sealFiles(log == null ? Long.MAX_VALUE : log.getFlushIndex());
+        CommitMark.Mark committed = commitMarking.committed();
+        if (current != null && whole && log != null && committed != null) {
+            sealFiles(new CommitMark.Mark(
+                    committed.term(), committed.index(), log.getFlushIndex(), committed.machineRun()));
         }
     }
 
-    private void sealFiles(long flushedIndex) {
-        CommitMark.Mark committed = commitMarking.committed();
+    private void sealFiles(CommitMark.Mark committed) {
         var check = new ShutdownCheck(files, snapshots, applied);
         try {
             // The maintenance thread may be writing the same snapshot.
-            if (committed != null
-                    && !check.sealIfIntact(committed)
+            if (!check.sealIfIntact(committed)
                     && maintenance.awaitTermination(OPENING_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-                check.repair(committed, flushedIndex);
+                check.repair(committed);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

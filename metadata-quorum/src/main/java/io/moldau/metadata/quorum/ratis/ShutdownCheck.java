@@ -24,6 +24,7 @@ final class ShutdownCheck {
 
     /// Seals the files if the next start will accept them.
     ///
+    /// @param committed its end is the last entry that this voter may have acknowledged
     /// @return false if they need [#repair]
     boolean sealIfIntact(CommitMark.Mark committed) throws IOException {
         RaftLogFiles.Contents log;
@@ -41,9 +42,9 @@ final class ShutdownCheck {
     /// Writes a snapshot, and deletes the log if it cannot be read and the snapshot covers it. No other thread may
     /// write snapshots.
     ///
-    /// @param flushedIndex the last entry that this voter may have acknowledged
     /// @throws IOException if the files stay corrupt
-    void repair(CommitMark.Mark committed, long flushedIndex) throws IOException {
+    void repair(CommitMark.Mark committed) throws IOException {
+        files.mark(committed);
         AppliedMetadata.Position position = applied.position();
         if (position.index() != committed.index()) {
             throw new IOException("the metadata in memory is at offset " + position.index() + ", not at "
@@ -54,18 +55,20 @@ final class ShutdownCheck {
         snapshots.register(position);
         snapshots.verifyLatest();
         LOG.warn("A metadata snapshot at offset {} replaces the corrupt or missing file", position.index());
-        RaftLogFiles.Contents log;
-        try {
-            log = files.verify(committed, position.index());
-        } catch (IOException e) {
-            if (flushedIndex > position.index()) {
-                // The leader may have committed those entries with this voter's acknowledgement.
-                throw e;
-            }
+        // The leader may have committed later entries with this voter's acknowledgement.
+        if (committed.end() <= position.index() && !logReaches(committed)) {
             files.deleteLog();
-            log = files.verify(committed, position.index());
         }
-        files.seal(committed, log);
+        files.seal(committed, files.verify(committed, position.index()));
+    }
+
+    private boolean logReaches(CommitMark.Mark committed) {
+        try {
+            return files.verify(committed, committed.index()).last() >= committed.index();
+        } catch (IOException e) {
+            LOG.warn("The metadata log cannot be read to its end: {}", e.toString());
+            return false;
+        }
     }
 
     private long snapshotIndex() {
