@@ -69,10 +69,9 @@ final class LogSaver {
         flushUpTo(LogFlush.Extent.RECORDS, Long.MAX_VALUE);
     }
 
-    /// As [#flushRecords], up to that offset. Writes nothing to an open log, so it works on a full disk.
+    /// As [#flushRecords] for an open log, up to that offset. Writes nothing, so it works on a full disk.
     void flushRecordsBelow(long offset) {
         if (flush.flushedUpTo() < offset) {
-            openUnflushed(flush.flushedUpTo());
             flushUpTo(LogFlush.Extent.RECORDS, offset);
         }
     }

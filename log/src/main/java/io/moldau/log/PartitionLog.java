@@ -623,12 +623,10 @@ public final class PartitionLog implements ScrubbedLog {
     ///
     /// @throws ApiException `OFFSET_OUT_OF_RANGE` behind the high watermark
     public void advanceLogStartOffset(long offset) {
-        if (topicPartition().topic().equals(PRUNED_TOPIC)) {
+        // A power loss could otherwise leave torn batches before live ones, where they hide those from every reader
+        // that begins at the start of the segment.
+        if (flush.flushedUpTo() < offset || topicPartition().topic().equals(PRUNED_TOPIC)) {
             saver.flushRecords();
-        } else {
-            // A power loss could otherwise leave torn batches before live ones, where they hide those from every
-            // reader that begins at the start of the segment.
-            saver.flushRecordsBelow(offset);
         }
         truncation().advanceLogStart(offset);
     }

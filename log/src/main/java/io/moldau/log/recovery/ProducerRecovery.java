@@ -14,6 +14,7 @@ import io.moldau.wire.protocol.MalformedMessageException;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.NavigableSet;
@@ -356,6 +357,8 @@ public final class ProducerRecovery {
         try (var file = storage.open(path, LogStorage.Access.READ_WRITE)) {
             file.truncate(0);
             file.force();
+        } catch (NoSuchFileException e) {
+            LOG.debug("The snapshot went with its segment meanwhile file={}", path);
         }
     }
 
