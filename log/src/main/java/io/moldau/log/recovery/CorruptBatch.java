@@ -22,6 +22,9 @@ final class CorruptBatch {
     private final int end;
     private final ByteBuffer prefix = ByteBuffer.allocate(PREFIX_BYTES);
 
+    /// The index in the batch of its only wrong bit's byte; -1 if more is wrong.
+    private int flipped = -1;
+
     private CorruptBatch(LogFile file, int position, int end) {
         this.file = file;
         this.position = position;
@@ -39,20 +42,37 @@ final class CorruptBatch {
         return new CorruptBatch(file, position, end).reconstruct(true);
     }
 
+    /// The same for a batch that a crash may have torn: null unless one flipped bit is all that is wrong with it.
+    static @Nullable RecordBatch reconstructFlipped(LogFile file, int position, int end) throws IOException {
+        var corrupt = new CorruptBatch(file, position, end);
+        RecordBatch batch = corrupt.reconstruct(false);
+        return batch != null
+                        && corrupt.flipped >= 0
+                        && !TornWrite.mayExplain(file, position, batch.sizeInBytes(), corrupt.flipped)
+                ? batch
+                : null;
+    }
+
+    private void found(int index, int wrongBits) {
+        flipped = Integer.bitCount(wrongBits) == 1 ? index : -1;
+    }
+
     private @Nullable RecordBatch reconstruct(boolean nextMayBeTorn) throws IOException {
         if (file.read(prefix, position) < RecordBatch.HEADER_SIZE) {
             return null;
         }
-        prefix.flip().put(RecordBatch.MAGIC_OFFSET, RecordBatch.MAGIC_V2);
+        int wrongMagic = (prefix.flip().get(RecordBatch.MAGIC_OFFSET) ^ RecordBatch.MAGIC_V2) & 0xFF;
+        prefix.put(RecordBatch.MAGIC_OFFSET, RecordBatch.MAGIC_V2);
         int length = prefix.getInt(RecordBatch.LENGTH_OFFSET);
         boolean fits = nextMayBeTorn ? isWithinFile(length) : fits(length);
-        if (fits && correctChecksummedByte(length)) {
+        if (fits && correctChecksummedByte(length, wrongMagic)) {
             return batch(length);
         }
         for (int shift = 0; shift < Integer.SIZE; shift += Byte.SIZE) {
             for (int change = 1; change <= 0xFF; change++) {
                 int other = length ^ (change << shift);
                 if (fits(other) && syndrome(other) == 0) {
+                    found(RecordBatch.LENGTH_OFFSET + Integer.BYTES - 1 - shift / Byte.SIZE, change);
                     return batch(other);
                 }
             }
@@ -85,10 +105,15 @@ final class CorruptBatch {
     }
 
     /// @return whether nothing is wrong but one byte of the checksum or of the prefix
-    private boolean correctChecksummedByte(int length) throws IOException {
+    private boolean correctChecksummedByte(int length, int wrongMagic) throws IOException {
         int change = syndrome(length);
+        if (change == 0) {
+            found(RecordBatch.MAGIC_OFFSET, wrongMagic);
+            return true;
+        }
         for (int shift = 0; shift < Integer.SIZE; shift += Byte.SIZE) {
             if ((change & ~(0xFF << shift)) == 0) {
+                found(RecordBatch.CRC_OFFSET + Integer.BYTES - 1 - shift / Byte.SIZE, change);
                 return true;
             }
         }
@@ -98,12 +123,15 @@ final class CorruptBatch {
                 change = change < 0 ? ((change ^ CRC32C_POLYNOMIAL) << 1) | 1 : change << 1;
             }
             if ((change & ~0xFF) == 0) {
-                // Among all bytes of a large batch, random corruption would often find a match.
-                if (index >= prefix.limit()) {
+                found(index, change);
+                if (index < prefix.limit()) {
+                    prefix.put(index, (byte) (prefix.get(index) ^ change));
+                    return true;
+                }
+                // Among all bytes of a large batch, random corruption would often find a match, but rarely of one bit.
+                if (flipped >= 0) {
                     return false;
                 }
-                prefix.put(index, (byte) (prefix.get(index) ^ change));
-                return true;
             }
         }
         return false;

@@ -374,7 +374,7 @@ public final class LogLoader {
     private void check(int index, int position, Walk walk) throws IOException {
         var segment = segments.get(index);
         int size = segment.sizeInBytes();
-        int soundEnd = scan.scan(segment, position, size, true, (batch, at) -> walk.visit(segment, batch, at));
+        int soundEnd = new TailScan(scan, scratch).scan(segment, position, walk);
         bytesScanned += soundEnd - position;
         if (soundEnd < size) {
             refuseIfShort(walk.nextOffset, segment, soundEnd);
@@ -422,7 +422,7 @@ public final class LogLoader {
     }
 
     /// Builds indexes, epochs and producer states in one pass over the batches.
-    private final class Walk {
+    private final class Walk implements TailScan.Reader {
         private final ProducerRecovery.Replay producers;
         private long nextOffset;
         private LeaderEpochHistory epochs;
@@ -433,8 +433,18 @@ public final class LogLoader {
             this.producers = producers;
         }
 
-        /// False if the batch does not belong behind those before.
-        boolean visit(LogSegment segment, RecordBatch batch, int position) throws IOException {
+        @Override
+        public long nextOffset() {
+            return nextOffset;
+        }
+
+        @Override
+        public int latestEpoch() {
+            return epochs.latestEpoch();
+        }
+
+        @Override
+        public boolean visit(LogSegment segment, RecordBatch batch, int position) throws IOException {
             boolean follows = known.mayHaveGaps() ? batch.baseOffset() >= nextOffset : batch.baseOffset() == nextOffset;
             if (!follows || !segment.canHold(batch.lastOffset())) {
                 return false;

@@ -8,16 +8,19 @@ import io.moldau.log.piece.SegmentPiece;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.MockTime;
 import io.moldau.testing.StagesFaults;
+import io.moldau.wire.record.BatchBuilder;
 import io.moldau.wire.record.RecordBatch;
 import io.moldau.wire.record.RecordBatches;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// One bit flips in a header just below the recovery point, and the process is killed.
 @StagesFaults
@@ -151,6 +154,67 @@ class CorruptFlushedBatchTest {
             var piece = SegmentPiece.of(segments, 0, 1, 1 << 20, () -> null, () -> {});
 
             assertThat(piece.records().size()).isEqualTo(segments.sizeOf(0) / FLUSHED * (FLUSHED - 1));
+        }
+    }
+
+    /// Three batches that were fsynced after the last recovery point, and then a power cut.
+    private LogFixture flushedAfterTheRecoveryPoint(SimulatedStorage storage, int valueBytes) {
+        var fixture = new LogFixture(storage, DIRECTORY, time);
+        byte[] value = new byte[valueBytes];
+        Arrays.fill(value, (byte) 'v');
+        for (int i = 0; i < 5; i++) {
+            fixture.append(
+                    new BatchBuilder().append(time.milliseconds(), null, value).build());
+            if (i == 1) {
+                fixture.log().flush();
+                fixture.dirs().checkpoint();
+            }
+        }
+        fixture.log().flushRecords();
+        storage.cutPower(SimulatedStorage.Unforced.LOST);
+        return fixture;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {10, 300_000})
+    void aFlippedBitAfterTheRecoveryPointCostsNoLaterBatch(int valueBytes) throws IOException {
+        long batchBytes = flushedAfterTheRecoveryPoint(new SimulatedStorage(time, new Random(1)), valueBytes)
+                        .reopen()
+                        .view()
+                        .sizeInBytes()
+                / 5;
+        for (long bit = 0; bit < 8 * batchBytes; bit += valueBytes == 10 ? 1 : 120_001) {
+            var storage = new SimulatedStorage(time, new Random(1));
+            var fixture = flushedAfterTheRecoveryPoint(storage, valueBytes);
+            storage.flipBit(SEGMENT, 8 * 3 * batchBytes + bit);
+
+            assertThat(fixture.reopen().logEndOffset()).as("bit %d", bit).isEqualTo(5);
+            fixture.dirs().close();
+
+            assertThat(RecordBatches.toList(LogFixture.bytes(fixture.reopen(), 4, 5)))
+                    .as("bit %d", bit)
+                    .extracting(RecordBatch::baseOffset)
+                    .containsExactly(4L);
+        }
+    }
+
+    @Test
+    void aTornBatchBeforeAnIntactOneIsStillTruncated() throws IOException {
+        for (int zeros = 1; zeros < 70; zeros++) {
+            for (boolean atStart : List.of(true, false)) {
+                var storage = new SimulatedStorage(time, new Random(1));
+                var fixture = flushedAfterTheRecoveryPoint(storage, 10);
+                byte[] intact = storage.readAll(SEGMENT);
+                byte[] torn = intact.clone();
+                int batchBytes = torn.length / 5;
+                int from = atStart ? 2 * batchBytes : 3 * batchBytes - zeros;
+                Arrays.fill(torn, from, from + zeros, (byte) 0);
+                storage.overwrite(SEGMENT, torn);
+
+                assertThat(fixture.reopen().logEndOffset())
+                        .as("%d zeros from byte %d", zeros, from)
+                        .isEqualTo(Arrays.equals(torn, intact) ? 5 : 2);
+            }
         }
     }
 }
