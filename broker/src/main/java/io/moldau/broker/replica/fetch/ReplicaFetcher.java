@@ -499,11 +499,13 @@ final class ReplicaFetcher {
                 } else {
                     it.discardedHighWatermark = -1;
                 }
-                if (full || it.isNews() || lacksHighWatermark) {
+                boolean isNews = full || it.isNews();
+                if (isNews || lacksHighWatermark) {
                     it.toldStart = it.partition.logStartOffset();
                     add(request, it, state);
                     it.told = state;
-                    it.toldBy = number;
+                    // A repeat must not discard the response in flight, which would ask for another repeat.
+                    it.toldBy = isNews ? number : it.toldBy;
                     toForget.remove(it.key);
                 }
             } else if (it.told != null) {

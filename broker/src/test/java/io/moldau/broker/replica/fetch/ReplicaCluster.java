@@ -101,7 +101,7 @@ final class ReplicaCluster implements AutoCloseable {
     static final String TOPIC = "t";
     static final long LAG_MS = 1000;
     private static final String LISTENER = "REPLICATION";
-    private static final Uuid TOPIC_ID = new Uuid(5, 5);
+    static final Uuid TOPIC_ID = new Uuid(5, 5);
     private static final TopicPartition PARTITION = new TopicPartition(TOPIC, 0);
 
     /// One record as it lies in a log.
@@ -128,6 +128,10 @@ final class ReplicaCluster implements AutoCloseable {
 
     /// Most bytes a follower fetches at a time.
     int fetchMaxBytes = 1 << 20;
+
+    /// Takes the place of every leader for the connections that are made from now on.
+    @Nullable
+    LeaderEndpoint scriptedLeader;
 
     /// How often the timer of any fetcher has expired.
     int fetcherWakeUps;
@@ -228,7 +232,12 @@ final class ReplicaCluster implements AutoCloseable {
 
     /// Has that broker lead, with that ISR. All brokers are replicas.
     void lead(int leader, List<Integer> isr) {
-        PartitionRegistration before = registered();
+        lead(0, leader, isr);
+    }
+
+    /// The same for any partition of the topic.
+    void lead(int partition, int leader, List<Integer> isr) {
+        PartitionRegistration before = image.topics().partition(new TopicPartition(TOPIC, partition));
         List<Integer> replicas = List.copyOf(brokers.keySet());
         var next = new PartitionRegistration(
                 replicas,
@@ -242,7 +251,7 @@ final class ReplicaCluster implements AutoCloseable {
                 LeaderRecoveryState.RECOVERED,
                 before == null ? 0 : before.leaderEpoch() + 1,
                 before == null ? 0 : before.partitionEpoch() + 1);
-        commit(List.of(MetadataRecords.of(next.toRecord(MetadataRecords.id(TOPIC_ID), 0))));
+        commit(List.of(MetadataRecords.of(next.toRecord(MetadataRecords.id(TOPIC_ID), partition))));
     }
 
     /// The broker gets another registration, and leaves the ISR with the one it had, while its process, its connections
@@ -385,7 +394,9 @@ final class ReplicaCluster implements AutoCloseable {
             fetchers = new ReplicaFetchers(
                     partitions,
                     this::epoch,
-                    (broker, host, port) -> new Link(this, Objects.requireNonNull(brokers.get(broker))),
+                    (broker, host, port) -> scriptedLeader != null
+                            ? scriptedLeader
+                            : new Link(this, Objects.requireNonNull(brokers.get(broker))),
                     hungUp,
                     new FetcherSettings(1, fetchMaxBytes, 10 << 20, 500, 1000, 30_000, 1, LISTENER),
                     time,
