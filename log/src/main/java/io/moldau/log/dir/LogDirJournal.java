@@ -1,14 +1,25 @@
 package io.moldau.log.dir;
 
+import static io.moldau.log.dir.JournalFrames.CLEANED;
+import static io.moldau.log.dir.JournalFrames.DIRTY;
+import static io.moldau.log.dir.JournalFrames.GAPS;
+import static io.moldau.log.dir.JournalFrames.HEADER;
+import static io.moldau.log.dir.JournalFrames.LOG_START;
+import static io.moldau.log.dir.JournalFrames.MAX_FRAME_BYTES;
+import static io.moldau.log.dir.JournalFrames.NOT_CLEAN;
+import static io.moldau.log.dir.JournalFrames.REMOVED;
+import static io.moldau.log.dir.JournalFrames.SEGMENTS;
+import static io.moldau.log.dir.JournalFrames.STATE;
+import static io.moldau.log.dir.JournalFrames.TRUNCATED;
+import static io.moldau.log.dir.JournalFrames.frame;
+import static io.moldau.log.dir.JournalFrames.writeState;
+
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
 import io.moldau.common.disk.FileFormat;
-import io.moldau.common.disk.NewerFormatException;
 import io.moldau.log.LogSummary;
 import io.moldau.log.LogView;
-import io.moldau.log.recovery.AbortDigest;
 import io.moldau.log.recovery.CleanShutdownMarker;
-import io.moldau.log.recovery.LogDigest;
 import io.moldau.log.storage.LogFile;
 import io.moldau.log.storage.LogStorage;
 import java.io.ByteArrayOutputStream;
@@ -17,14 +28,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,7 +40,7 @@ import org.slf4j.LoggerFactory;
 /// looks at no partition but those that were being written: the checkpoint `moldau-log-checkpoint`, which is
 /// replaced as a whole now and then, and journals `moldau-log-journal-N` of everything since.
 ///
-/// Both are sequences of frames: `length i32 | crc32c of the rest u32 | type i8 | fields`. The first frame says
+/// Both are sequences of [JournalFrames]. The first frame says
 /// which generation the file is (a checkpoint of generation N stands for all journals before N), in which run of
 /// the operating system it was written, and, for the checkpoint of a clean stop, the time of the clean-shutdown
 /// marker. If that is not the marker's time any more, another program has used the directory since, and nothing
@@ -49,20 +56,8 @@ final class LogDirJournal {
     static final String JOURNAL = "moldau-log-journal-";
 
     private static final Logger LOG = LoggerFactory.getLogger(LogDirJournal.class);
-    private static final int MAX_FRAME_BYTES = 1 << 12;
     private static final int ROTATE_BYTES = 4 << 20;
     private static final int DEFERRED_BYTES = 16 << 10;
-    private static final long NOT_CLEAN = -1L;
-
-    private static final byte HEADER = 1;
-    private static final byte STATE = 2;
-    private static final byte DIRTY = 3;
-    private static final byte TRUNCATED = 4;
-    private static final byte LOG_START = 5;
-    private static final byte REMOVED = 6;
-    private static final byte CLEANED = 7;
-    private static final byte GAPS = 8;
-    private static final byte SEGMENTS = 9;
 
     private final LogStorage storage;
     private final Path logDir;
@@ -86,7 +81,7 @@ final class LogDirJournal {
     private LogDirJournal(
             LogStorage storage,
             Path logDir,
-            Replay replay,
+            JournalReplay replay,
             long generation,
             boolean notesMayBeMissing,
             boolean onlyLastNotesMissing) {
@@ -115,7 +110,7 @@ final class LogDirJournal {
                 journals.put(Long.parseLong(name.substring(JOURNAL.length())), logDir.resolve(name));
             }
         }
-        var replay = new Replay(storage.bootId(), directoryId(storage, logDir));
+        var replay = new JournalReplay(storage.bootId(), directoryId(storage, logDir));
         boolean damaged = false;
         if (hasCheckpoint) {
             damaged = !replay.read(logDir.resolve(CHECKPOINT), storage);
@@ -165,9 +160,9 @@ final class LogDirJournal {
                 try (var file = storage.open(logDir.resolve(name), LogStorage.Access.READ)) {
                     file.read(head, 0);
                 }
-                int length = Replay.frameAt(head.flip(), 0);
+                int length = JournalReplay.frameAt(head.flip(), 0);
                 if (length > 0 && head.get(8) == HEADER) {
-                    Replay.checkVersion(logDir.resolve(name), head.slice(9, length - 9));
+                    JournalReplay.checkVersion(logDir.resolve(name), head.slice(9, length - 9));
                 }
             }
         }
@@ -197,7 +192,7 @@ final class LogDirJournal {
             }
         }
         return new LogDirJournal(
-                storage, logDir, new Replay(storage.bootId(), directoryId(storage, logDir)), -1, false, false);
+                storage, logDir, new JournalReplay(storage.bootId(), directoryId(storage, logDir)), -1, false, false);
     }
 
     /// Whether the machine failed while this program used the directory, or its notes are damaged:
@@ -261,8 +256,8 @@ final class LogDirJournal {
     synchronized void dirty(TopicPartition partition, Uuid topicId) throws IOException {
         logs.computeIfAbsent(partition, p -> new RememberedLog(topicId)).changes(topicId);
         append(frame(DIRTY, out -> {
-            write(out, partition);
-            write(out, topicId);
+            JournalFrames.write(out, partition);
+            JournalFrames.write(out, topicId);
         }));
     }
 
@@ -275,7 +270,7 @@ final class LogDirJournal {
             }
             log.truncated(offset);
             appendTwice(frame(TRUNCATED, out -> {
-                write(out, partition);
+                JournalFrames.write(out, partition);
                 out.writeLong(offset);
             }));
         }
@@ -295,7 +290,7 @@ final class LogDirJournal {
         }
         log.logStartOffset = offset;
         appendTwice(frame(LOG_START, out -> {
-            write(out, partition);
+            JournalFrames.write(out, partition);
             out.writeLong(offset);
         }));
         return notes;
@@ -314,7 +309,7 @@ final class LogDirJournal {
         var log = logs.get(partition);
         if (log != null) {
             log.segmentsChange();
-            append(frame(SEGMENTS, out -> write(out, partition)));
+            append(frame(SEGMENTS, out -> JournalFrames.write(out, partition)));
         }
         return notes;
     }
@@ -324,7 +319,7 @@ final class LogDirJournal {
         if (log != null) {
             log.mayHaveGaps = true;
             log.segmentsChange();
-            append(frame(GAPS, out -> write(out, partition)));
+            append(frame(GAPS, out -> JournalFrames.write(out, partition)));
         }
     }
 
@@ -340,7 +335,7 @@ final class LogDirJournal {
             if (log != null && log.cleanedUpTo != entry.getValue()) {
                 log.cleanedUpTo = entry.getValue();
                 append(frame(CLEANED, out -> {
-                    write(out, entry.getKey());
+                    JournalFrames.write(out, entry.getKey());
                     out.writeLong(entry.getValue());
                 }));
             }
@@ -365,7 +360,7 @@ final class LogDirJournal {
             if (!logs.containsKey(partition)) {
                 return;
             }
-            appendTwice(frame(REMOVED, out -> write(out, partition)));
+            appendTwice(frame(REMOVED, out -> JournalFrames.write(out, partition)));
             logs.remove(partition);
         }
         force();
@@ -553,10 +548,6 @@ final class LogDirJournal {
 
     // ---- bytes
 
-    private interface Fields {
-        void write(DataOutputStream out) throws IOException;
-    }
-
     private byte[] snapshot(long markerMs) throws IOException {
         var bytes = new ByteArrayOutputStream(128 * (logs.size() + 1));
         var header = frame(HEADER, out -> writeHeader(out, generation, markerMs));
@@ -568,279 +559,11 @@ final class LogDirJournal {
         return bytes.toByteArray();
     }
 
-    private static byte[] frame(byte type, Fields fields) throws IOException {
-        var bytes = new ByteArrayOutputStream(160);
-        var out = new DataOutputStream(bytes);
-        out.writeLong(0);
-        out.writeByte(type);
-        fields.write(out);
-        var frame = bytes.toByteArray();
-        var buffer = ByteBuffer.wrap(frame);
-        buffer.putInt(0, frame.length - 4);
-        buffer.putInt(4, crc(frame, 8, frame.length - 8));
-        return frame;
-    }
-
-    private static int crc(byte[] bytes, int offset, int length) {
-        var crc = new CRC32C();
-        crc.update(bytes, offset, length);
-        return (int) crc.getValue();
-    }
-
     private void writeHeader(DataOutputStream out, long number, long markerMs) throws IOException {
         out.writeLong(number);
         out.writeUTF(storage.bootId());
         out.writeLong(markerMs);
         out.writeUTF(directoryId);
         out.writeShort(FileFormat.LOG_JOURNAL.version());
-    }
-
-    private static void writeState(DataOutputStream out, TopicPartition partition, RememberedLog log)
-            throws IOException {
-        write(out, partition);
-        write(out, log.topicId);
-        var view = log.view;
-        out.writeLong(view.logStartOffset());
-        out.writeLong(view.logEndOffset());
-        out.writeLong(view.recoveryPoint());
-        out.writeInt(view.latestEpoch());
-        out.writeLong(view.firstUnstableOffset());
-        out.writeLong(view.sizeInBytes());
-        out.writeLong(view.activeSegmentBaseOffset());
-        out.writeLong(log.highWatermark);
-        out.writeInt(log.activeSizeInBytes);
-        out.writeLong(log.durableUpTo);
-        out.writeLong(log.logStartOffset);
-        out.writeBoolean(log.dirty);
-        out.writeBoolean(log.foreign);
-        var digest = log.digest;
-        out.writeLong(log.cleanedUpTo);
-        out.writeBoolean(log.mayHaveGaps);
-        out.writeBoolean(digest != null);
-        if (digest != null) {
-            out.writeLong(digest.epochs());
-            out.writeLong(digest.logStartOffset());
-            out.writeLong(digest.aborted());
-            out.writeLong(digest.sealed());
-            out.writeLong(digest.activeBaseOffset());
-            out.writeInt(digest.lastBatchPosition());
-            out.writeInt(digest.lastBatchCrc());
-        }
-        // Releases that do not know these fields ignore the rest of the frame.
-        var aborts = log.flushedAborts;
-        if (aborts != null) {
-            out.writeLong(aborts.logStartOffset());
-            out.writeLong(aborts.endOffset());
-            out.writeLong(aborts.sum());
-        }
-    }
-
-    private static void write(DataOutputStream out, TopicPartition partition) throws IOException {
-        var topic = partition.topic().getBytes(StandardCharsets.UTF_8);
-        out.writeShort(topic.length);
-        out.write(topic);
-        out.writeInt(partition.partition());
-    }
-
-    private static void write(DataOutputStream out, Uuid id) throws IOException {
-        out.writeLong(id.mostSignificantBits());
-        out.writeLong(id.leastSignificantBits());
-    }
-
-    /// Reads files in order into one state.
-    private static final class Replay {
-        final Map<TopicPartition, RememberedLog> logs = new LinkedHashMap<>();
-        // What notes said of where logs begin whose state was not found.
-        final Map<TopicPartition, Long> unseenLogStarts = new HashMap<>();
-        final String directoryId;
-        private final Set<TopicPartition> seen = new HashSet<>();
-        private final String currentBoot;
-        private boolean foreign;
-        long generation = -1;
-        long markerMs = NOT_CLEAN;
-        boolean sameBoot = true;
-
-        Replay(String currentBoot, String directoryId) {
-            this.currentBoot = currentBoot;
-            this.directoryId = directoryId;
-        }
-
-        /// Takes the frames of a file that are sound.
-        ///
-        /// @return whether all were, and there was a header
-        boolean read(Path file, LogStorage storage) throws IOException {
-            var content = storage.readAll(file);
-            var buffer = ByteBuffer.wrap(content);
-            boolean sound = content.length > 0;
-            boolean begun = false;
-            while (buffer.hasRemaining()) {
-                int start = buffer.position();
-                int length = frameAt(buffer, start);
-                if (length < 0) {
-                    // Notes behind a damaged one still count: the next frame is where a checksum fits again.
-                    sound = false;
-                    buffer.position(start + 1);
-                    continue;
-                }
-                byte type = buffer.get(start + 8);
-                if (type == HEADER) {
-                    checkVersion(file, buffer.slice(start + 9, length - 9));
-                }
-                // Without a header nobody knows whose notes these are.
-                begun |= type == HEADER;
-                if (begun && !foreign) {
-                    apply(type, buffer.slice(start + 9, length - 9));
-                }
-                buffer.position(start + length);
-            }
-            if (!sound || !begun || foreign) {
-                LOG.warn(
-                        foreign
-                                ? "Ignoring a file that belongs to another log directory file={}"
-                                : "The journal of a log directory is truncated or corrupt file={}",
-                        file);
-            }
-            boolean whole = sound && begun && !foreign;
-            foreign = false;
-            return whole;
-        }
-
-        /// A header without a version is of version 1.
-        private static void checkVersion(Path file, ByteBuffer header) throws NewerFormatException {
-            header.getLong();
-            text(header);
-            header.getLong();
-            if (header.hasRemaining()) {
-                text(header);
-            }
-            if (header.remaining() >= Short.BYTES) {
-                FileFormat.LOG_JOURNAL.checkReadable(file, Short.toUnsignedInt(header.getShort()));
-            }
-        }
-
-        /// The length of a sound frame, -1 if none begins there.
-        private static int frameAt(ByteBuffer buffer, int start) {
-            if (buffer.limit() - start < 9) {
-                return -1;
-            }
-            int length = buffer.getInt(start);
-            return length >= 5
-                            && length <= MAX_FRAME_BYTES
-                            && length <= buffer.limit() - start - 4
-                            && buffer.getInt(start + 4) == crc(buffer.array(), start + 8, length - 4)
-                    ? length + 4
-                    : -1;
-        }
-
-        /// Leaves logs to their files of which only notes are left, since what the notes change is
-        /// not known.
-        void forgetUnseen() {
-            for (var log : logs.entrySet()) {
-                if (!seen.contains(log.getKey())) {
-                    unseenLogStarts.put(log.getKey(), log.getValue().logStartOffset);
-                }
-            }
-            logs.keySet().retainAll(seen);
-        }
-
-        private void apply(byte type, ByteBuffer in) {
-            switch (type) {
-                case HEADER -> {
-                    long number = in.getLong();
-                    var boot = text(in);
-                    long marker = in.getLong();
-                    var owner = in.hasRemaining() ? text(in) : "";
-                    if (!owner.isEmpty() && !directoryId.isEmpty() && !owner.equals(directoryId)) {
-                        foreign = true;
-                        return;
-                    }
-                    generation = number;
-                    markerMs = marker;
-                    // After a clean stop everything was forced, whatever happened to the machine.
-                    sameBoot &= markerMs != NOT_CLEAN || (!currentBoot.isEmpty() && currentBoot.equals(boot));
-                }
-                case STATE -> readState(in);
-                case DIRTY -> {
-                    var partition = partition(in);
-                    var topicId = new Uuid(in.getLong(), in.getLong());
-                    var log = logs.computeIfAbsent(partition, p -> new RememberedLog(topicId));
-                    log.changes(topicId);
-                }
-                case TRUNCATED -> change(in, (log, offset) -> log.truncated(offset));
-                case LOG_START ->
-                    change(in, (log, offset) -> {
-                        log.logStartOffset = offset;
-                        // The view still shows the old start.
-                        log.dirty = true;
-                    });
-                case CLEANED -> change(in, (log, offset) -> log.cleanedUpTo = offset);
-                case GAPS, SEGMENTS -> {
-                    var log = logs.get(partition(in));
-                    if (log != null) {
-                        log.mayHaveGaps |= type == GAPS;
-                        log.segmentsChange();
-                    }
-                }
-                case REMOVED -> {
-                    var partition = partition(in);
-                    logs.remove(partition);
-                    seen.remove(partition);
-                }
-                default -> {
-                    // A later version's; its own changes cannot be understood, but the partition was announced
-                    // as dirty.
-                }
-            }
-        }
-
-        private static String text(ByteBuffer in) {
-            var bytes = new byte[in.getShort() & 0xFFFF];
-            in.get(bytes);
-            return new String(bytes, StandardCharsets.UTF_8);
-        }
-
-        private interface Change {
-            void apply(RememberedLog log, long offset);
-        }
-
-        private void change(ByteBuffer in, Change change) {
-            var log = logs.get(partition(in));
-            long offset = in.getLong();
-            if (log != null) {
-                change.apply(log, offset);
-            }
-        }
-
-        private void readState(ByteBuffer in) {
-            var partition = partition(in);
-            var log = new RememberedLog(new Uuid(in.getLong(), in.getLong()));
-            log.view = new LogView(
-                    in.getLong(), in.getLong(), in.getLong(), in.getInt(), in.getLong(), in.getLong(), in.getLong());
-            log.highWatermark = in.getLong();
-            log.activeSizeInBytes = in.getInt();
-            log.durableUpTo = in.getLong();
-            log.logStartOffset = in.getLong();
-            log.dirty = in.get() != 0;
-            log.foreign = in.get() != 0;
-            if (in.hasRemaining()) {
-                log.cleanedUpTo = in.getLong();
-                log.mayHaveGaps = in.get() != 0;
-            }
-            if (in.hasRemaining() && in.get() != 0) {
-                log.digest = new LogDigest(
-                        in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getInt(), in.getInt());
-            }
-            if (in.hasRemaining()) {
-                log.flushedAborts = new AbortDigest(in.getLong(), in.getLong(), in.getLong());
-            }
-            logs.put(partition, log);
-            seen.add(partition);
-        }
-
-        private static TopicPartition partition(ByteBuffer in) {
-            var topic = new byte[in.getShort() & 0xFFFF];
-            in.get(topic);
-            return new TopicPartition(new String(topic, StandardCharsets.UTF_8), in.getInt());
-        }
     }
 }
