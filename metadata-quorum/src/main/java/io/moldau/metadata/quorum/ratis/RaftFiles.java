@@ -92,7 +92,7 @@ final class RaftFiles {
             restoreVoters(current.resolve("raft-meta.conf"));
             setAside(damaged);
             for (Path file : log.obsolete()) {
-                LOG.warn("{} is deleted: it or a later file is corrupt or missing, and a snapshot covers both", file);
+                LOG.warn("{} is deleted: the log does not continue from it, and a snapshot covers it", file);
                 Files.delete(file);
             }
             restoreDigests(snapshot);

@@ -99,7 +99,7 @@ final class RaftLogFiles {
             try {
                 reading.read(segment, isNewest);
             } catch (CorruptSegmentException e) {
-                if (isNewest || segment.end() == OPEN_END || segment.end() > covered) {
+                if (segment.end() == OPEN_END || segment.end() > covered) {
                     throw e;
                 }
                 reading.first = -1;
@@ -107,6 +107,11 @@ final class RaftLogFiles {
                 obsolete.clear();
                 segments.subList(0, i + 1).forEach(unneeded -> obsolete.add(unneeded.path()));
             }
+        }
+        if (!segments.isEmpty() && Math.max(reading.last, segments.getLast().start() - 1) < covered) {
+            // Ratis would keep the open file and fail on the gap after it, as after a kill during an installation.
+            obsolete.clear();
+            segments.forEach(segment -> obsolete.add(segment.path()));
         }
         return new Contents(reading.first, reading.last, reading.lastTerm, List.copyOf(reading.seals), obsolete);
     }

@@ -56,15 +56,16 @@ final class ShutdownCheck {
         snapshots.verifyLatest();
         LOG.warn("A metadata snapshot at offset {} replaces the corrupt or missing file", position.index());
         // The leader may have committed later entries with this voter's acknowledgement.
-        if (committed.end() <= position.index() && !logReaches(committed)) {
+        if (committed.end() <= position.index() && !isReadable(committed)) {
             files.deleteLog();
         }
         files.seal(committed, files.verify(committed, position.index()));
     }
 
-    private boolean logReaches(CommitMark.Mark committed) {
+    private boolean isReadable(CommitMark.Mark committed) {
         try {
-            return files.verify(committed, committed.index()).last() >= committed.index();
+            files.verify(committed, committed.index());
+            return true;
         } catch (IOException e) {
             LOG.warn("The metadata log cannot be read to its end: {}", e.toString());
             return false;

@@ -483,6 +483,48 @@ class DamagedMetadataTest {
         }
     }
 
+    @Test
+    void anOpenSegmentThatEndsBeforeTheSnapshotIsDeleted() throws Exception {
+        restore("commit.mark", content("commit.mark"));
+        Path open;
+        byte[] earlier;
+        MetadataImage before;
+        try (var voter = new Lone(1)) {
+            int epoch = voter.awaitReady();
+            open = RaftLogFiles.files(only("raft-meta").resolveSibling("")).getLast();
+            earlier = Files.readAllBytes(open);
+            voter.append(epoch, config("last", "only in the snapshot"));
+            voter.quorum.takeSnapshot().get(30, TimeUnit.SECONDS);
+            before = voter.quorum.applied().image();
+        }
+        Files.write(open, earlier);
+
+        try (var voter = new Lone(1)) {
+            int epoch = voter.awaitReady();
+            assertThat(voter.quorum.applied().image().sameContents(before)).isTrue();
+            voter.append(epoch, config("last", "after the snapshot"));
+        }
+    }
+
+    @Test
+    void aStopDoesNotForgetAnAcknowledgedEntryThatIsNotApplied() throws IOException {
+        restore("commit.mark", content("commit.mark"));
+        QuorumDirectory opened = QuorumDirectory.open(directory, 1, CLUSTER, new SplittableRandom(5));
+        var raftFiles = new RaftFiles(
+                directory,
+                opened.groupDirectory(),
+                CLUSTER,
+                opened.directoryId(),
+                opened.commitMark(),
+                opened.voteMark());
+        var acknowledged = new CommitMark.Mark((int) log.lastTerm(), log.last(), log.last() + 1, 0);
+
+        assertThatThrownBy(() -> raftFiles.verify(acknowledged, log.last()))
+                .hasMessageContaining("entry " + (log.last() + 1) + " was there");
+        raftFiles.mark(acknowledged);
+        assertThat(check("an acknowledged entry is missing")).isFalse();
+    }
+
     private static void corrupt(Path file, boolean deleted) throws IOException {
         if (deleted) {
             Files.delete(file);
