@@ -623,7 +623,9 @@ public final class LogSegment {
     /// A file that was removed or changed behind the back of this process, which goes on with what it has open.
     @Nullable
     String missingOrChangedFile() throws IOException {
-        if (!storage.exists(path()) || storage.size(path()) < size) {
+        // Before and after the file's size, so that an append or a truncation in between does not count.
+        int before = size;
+        if (!storage.exists(path()) || storage.size(path()) < Math.min(before, size)) {
             return "'" + path() + "' is missing or truncated";
         }
         return indexes.missingOrChangedFile();

@@ -573,7 +573,10 @@ final class SparseIndex {
 
     /// Whether the file still has its name, and all that was written to it.
     boolean isThere() throws IOException {
-        return !hasFile || storage.exists(path) && storage.size(path) >= (long) written * entryBytes;
+        // Entries may be written or truncated while the file's size is read.
+        int before = written;
+        return !hasFile
+                || (storage.exists(path) && storage.size(path) >= (long) Math.min(before, written) * entryBytes);
     }
 
     /// Keeps to the file that has the name now.
