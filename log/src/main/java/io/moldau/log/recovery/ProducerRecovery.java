@@ -199,13 +199,15 @@ public final class ProducerRecovery {
             if (offset >= endOffset) {
                 return end;
             }
-            int position = offset <= segment.baseOffset() ? 0 : segment.positionOf(offset, end, scratch);
-            if (position >= 0) {
-                return position;
+            if (offset <= segment.baseOffset()) {
+                return 0;
             }
-            return offset < logStartOffset
-                    ? end
-                    : finder.find(segment, offset, end, endOffset).position();
+            if (offset >= logStartOffset && finder != BatchFinder.NONE) {
+                // A corrupt offset could otherwise have a batch applied again that the snapshot already counts.
+                return finder.find(segment, offset, end, endOffset).position();
+            }
+            int position = segment.positionOf(offset, end, scratch);
+            return position >= 0 ? position : end;
         }
 
         /// No checksum covers the offset. It is known where the batch exactly fills the range between its neighbours.

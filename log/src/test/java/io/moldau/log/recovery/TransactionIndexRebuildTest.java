@@ -357,4 +357,29 @@ class TransactionIndexRebuildTest {
         assertThat(storage.readAll(INDEX)).isEmpty();
         assertThat(log.openTransactions()).isOne();
     }
+
+    @Test
+    void aMarkerWithACorruptOffsetBeforeTheSnapshotEndsNoLaterTransaction() throws IOException {
+        var storage = new SimulatedStorage(time, new Random(1));
+        var fixture = new LogFixture(storage, DIRECTORY, time);
+        appendAborted(fixture);
+        fixture.append(fixture.producerBatch(9, 0, 1, 1, true));
+        assertThat(fixture.log().openTransactions()).isOne();
+        fixture.dirs().close();
+        fixture.reopen();
+        fixture.append(fixture.batch(1));
+        fixture.append(fixture.batch(1));
+        fixture.log().flush();
+        fixture.dirs().checkpoint();
+        fixture.append(fixture.batch(1));
+        storage.killProcess();
+        int marker = RecordBatch.at(ByteBuffer.wrap(storage.readAll(SEGMENT))).sizeInBytes();
+        storage.flipBit(SEGMENT, 8L * (marker + 6) + 4);
+
+        var log = fixture.reopen();
+        log.open();
+
+        assertThat(log.openTransactions()).isOne();
+        assertThat(log.abortedTransactions(0, 6)).hasSize(1);
+    }
 }
