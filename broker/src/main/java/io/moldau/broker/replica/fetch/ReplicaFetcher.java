@@ -119,6 +119,9 @@ final class ReplicaFetcher {
         /// Whether what the leader has deleted is being deleted here.
         private boolean followingStart;
 
+        /// The greatest log start that arrived during that deletion. The leader sends each only once.
+        private long nextStart = -1;
+
         /// Whether it had everything that is committed when the leader answered last.
         private boolean caughtUp;
 
@@ -739,18 +742,23 @@ final class ReplicaFetcher {
         }
     }
 
-    /// The leader has deleted more than this replica: deletes it too, and tells the leader so. One
-    /// deletion at a time; every answer says anew where the leader's log begins.
+    /// The leader has deleted more than this replica: deletes it too, one deletion at a time, and reports that.
     private void followStart(Followed it, long leaderStartOffset) {
-        if (leaderStartOffset <= it.partition.logStartOffset() || it.followingStart) {
+        if (leaderStartOffset <= it.partition.logStartOffset()) {
             return;
         }
+        if (it.followingStart) {
+            it.nextStart = Math.max(it.nextStart, leaderStartOffset);
+            return;
+        }
+        it.nextStart = -1;
         it.followingStart = true;
         it.partition.diskThreads().execute(() -> {
             it.partition.followLogStart(it.term, leaderStartOffset);
             mailbox.submit(() -> {
                 it.followingStart = false;
                 if (followed.get(it.key) == it) {
+                    followStart(it, it.nextStart);
                     touched.add(it);
                     go();
                 }

@@ -44,13 +44,18 @@ class DiscardedResponseTest implements LeaderEndpoint {
     public void close() {}
 
     private void respond(PartitionData... partitions) {
+        deliver(partitions);
+        cluster.settle();
+    }
+
+    /// Runs none of the follower's work on its disk.
+    private void deliver(PartitionData... partitions) {
         var response = new FetchResponseData().setSessionId(7);
         response.responses()
                 .add(new FetchableTopicResponse()
                         .setTopicId(ReplicaCluster.TOPIC_ID)
                         .setPartitions(List.of(partitions)));
         inFlight.removeFirst().complete(new Response(response));
-        cluster.settle();
     }
 
     private void newLeaderEpoch(int partition) {
@@ -101,5 +106,21 @@ class DiscardedResponseTest implements LeaderEndpoint {
         respond(new PartitionData().setPartitionIndex(0).setHighWatermark(5).setRecords(HeapRecords.of(batch)));
 
         assertThat(Objects.requireNonNull(cluster.brokers.get(2)).values()).containsExactly("a");
+    }
+
+    @Test
+    void aLogStartThatArrivesDuringADeletionIsNotDiscarded() {
+        var batch = new BatchBuilder()
+                .append(1, null, new byte[] {'a'})
+                .append(1, null, new byte[] {'b'})
+                .build();
+        RecordBatch.at(batch).setPartitionLeaderEpoch(1);
+        respond(new PartitionData().setHighWatermark(2).setRecords(HeapRecords.of(batch)));
+
+        deliver(new PartitionData().setHighWatermark(2).setLogStartOffset(1));
+        respond(new PartitionData().setHighWatermark(2).setLogStartOffset(2));
+
+        assertThat(Objects.requireNonNull(cluster.brokers.get(2)).partition().logStartOffset())
+                .isEqualTo(2);
     }
 }
