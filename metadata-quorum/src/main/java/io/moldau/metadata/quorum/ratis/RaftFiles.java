@@ -91,10 +91,7 @@ final class RaftFiles {
             restoreVote(current.resolve("raft-meta"), term);
             restoreVoters(current.resolve("raft-meta.conf"));
             setAside(damaged);
-            for (Path file : log.obsolete()) {
-                LOG.warn("{} is deleted: the log does not continue from it, and a snapshot covers it", file);
-                Files.delete(file);
-            }
+            deleteCovered(log.obsolete());
             restoreDigests(snapshot);
             writeSeals(log.seals());
             return snapshot;
@@ -412,13 +409,19 @@ final class RaftFiles {
         commitMark.write(new CommitMark.Mark(committed.term(), committed.index(), log.last(), committed.machineRun()));
     }
 
-    /// For a log that a snapshot covers entirely. The oldest file goes first, so that a crash leaves no gap.
+    /// For a log that a snapshot covers entirely.
     void deleteLog() throws IOException {
-        Path current = group.resolve("current");
-        for (Path file : RaftLogFiles.files(current)) {
-            LOG.warn("{} is deleted: the log is corrupt, and a snapshot covers it", file);
+        deleteCovered(RaftLogFiles.files(group.resolve("current")));
+    }
+
+    /// @param files oldest first, so that a crash leaves no gap
+    void deleteCovered(List<Path> files) throws IOException {
+        for (Path file : files) {
+            LOG.warn("{} is deleted: the log does not continue from it, and a snapshot covers it", file);
             Files.delete(file);
         }
-        DurableFiles.syncDirectory(current);
+        if (!files.isEmpty()) {
+            DurableFiles.syncDirectory(group.resolve("current"));
+        }
     }
 }

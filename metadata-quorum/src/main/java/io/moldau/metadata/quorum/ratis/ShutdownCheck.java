@@ -59,7 +59,10 @@ final class ShutdownCheck {
         if (committed.end() <= position.index() && !isReadable(committed)) {
             files.deleteLog();
         }
-        files.seal(committed, files.verify(committed, position.index()));
+        RaftLogFiles.Contents log = files.verify(committed, position.index());
+        // Not left to the next start, which may be that of an earlier release.
+        files.deleteCovered(log.obsolete());
+        files.seal(committed, log);
     }
 
     private boolean isReadable(CommitMark.Mark committed) {

@@ -471,6 +471,7 @@ class DamagedMetadataTest {
                 }
             }
         }
+        assertThat(entries()).noneMatch(entry -> entry.startsWith(directory.toString()));
         try (var voter = new Lone(1)) {
             int epoch = voter.awaitReady();
             assertThat(voter.quorum.applied().image().sameContents(before)).isTrue();
