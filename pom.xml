@@ -34,7 +34,7 @@
     <moldau.jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Djava.util.concurrent.ForkJoinPool.common.parallelism=4</moldau.jvm.flags>
     <moldau.test.flags/>
     <!-- Test classes that run side by side, each in a JVM of its own. More than the cores, because many mostly wait. -->
-    <moldau.test.forks>3</moldau.test.forks>
+    <moldau.test.forks>5</moldau.test.forks>
     <!-- Which tests run: a constant of io.moldau.testing.Part, in lower case with hyphens. Empty selects every part. -->
     <moldau.part>verify</moldau.part>
     <!-- Set to true, tests that kill and restart nodes do so for longer. -->
