@@ -16,11 +16,15 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// What a log knows of its producers, and the snapshots beside its segments that remember it.
 ///
 /// Used under the log's lock; any thread may ask for the counts, and whether the high watermark is waited for.
 final class LogProducers {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LogProducers.class);
 
     // How much may be written before the next checkpoint saves producer states and index entries. A start after a
     // crash reads that much of every log that was being written, so it must be small with thousands of them.
@@ -75,6 +79,10 @@ final class LogProducers {
     /// Takes note of a change of the transactions, for those who ask without the lock.
     void noteTransactions(long logStartOffset) {
         long first = states.firstUnstableOffset();
+        if (missedTransaction && states.missedTo() > logStartOffset) {
+            // It may be open or aborted.
+            first = Math.min(first, states.missedFrom());
+        }
         firstUnstableOffset = first == Long.MAX_VALUE ? first : Math.max(first, logStartOffset);
         awaitsHighWatermark = states.awaitsHighWatermark();
         openTransactions = states.openTransactions();
@@ -155,23 +163,46 @@ final class LogProducers {
         return unreported.getAndSet(-1);
     }
 
-    /// Looks at the batches of a repaired segment that a replay had to skip.
-    void checkRepaired(LogSegment repaired) throws IOException {
-        int size = repaired.sizeInBytes();
-        int from = states.missedTo() <= repaired.baseOffset()
-                ? -1
-                : repaired.positionOf(
-                        states.missedFrom(), size, environment.scratch().get());
+    /// Looks for transactions in the range that a replay had to skip, before a repair makes its batches readable.
+    void checkRepaired(LogSegment segment, long logStartOffset) throws IOException {
+        if (missedTransaction || states.missedTo() <= segment.baseOffset()) {
+            return;
+        }
+        int size = segment.sizeInBytes();
+        int from = segment.positionOf(
+                states.missedFrom(), size, environment.scratch().get());
         if (from >= 0) {
-            BatchScan.streaming().scan(repaired, from, size, true, (batch, _) -> {
+            BatchScan.streaming().scan(segment, from, size, true, (batch, _) -> {
                 boolean missed = batch.baseOffset() < states.missedTo();
-                if (missed && batch.isTransactional()) {
-                    missedTransaction = true;
-                    environment.watchList().add(home.topicPartition());
-                }
+                missedTransaction |= missed && batch.isTransactional();
                 return missed;
             });
         }
+        if (missedTransaction) {
+            LOG.warn(
+                    "Repaired records belong to a transaction whose state is unknown. read_committed consumers wait"
+                            + " before them until the log is copied again, which needs another in-sync replica"
+                            + " partition={} offset={}",
+                    home.topicPartition(),
+                    states.missedFrom());
+            noteTransactions(logStartOffset);
+            environment.watchList().add(home.topicPartition());
+        }
+    }
+
+    /// The same for a log that is being opened, which may have been repaired before the restart.
+    void checkRepairedEarlier(List<LogSegment> segments, long logStartOffset) throws IOException {
+        for (int i = 0; i < segments.size(); i++) {
+            if (i + 1 == segments.size() || segments.get(i + 1).baseOffset() > states.missedFrom()) {
+                checkRepaired(segments.get(i), logStartOffset);
+            }
+        }
+    }
+
+    /// Makes the skipped range durable. After a repair, a replay would no longer skip it, but the transaction index
+    /// would still lack its aborts.
+    void saveSkippedRange() throws IOException {
+        SkippedRangeFile.save(environment.storage(), home.directory(), states);
     }
 
     /// Whether the states lack a transactional batch of the log. Any thread may ask.
@@ -261,7 +292,7 @@ final class LogProducers {
         if (offset == newestSnapshot) {
             return;
         }
-        SkippedRangeFile.save(environment.storage(), home.directory(), states);
+        saveSkippedRange();
         home.write(
                 home.snapshot(offset),
                 ProducerSnapshot.format(

@@ -259,7 +259,6 @@ public final class PartitionLog implements ScrubbedLog {
                 && readVerified(Math.max(offset, view().localLogStartOffset()), 1)
                         instanceof ReadOutcome.Slice(var records)) {
             records.release();
-            replacement().checkRepairedEarlier(offset);
         }
     }
 

@@ -130,39 +130,24 @@ final class SegmentReplacement {
     ///
     /// @return false if the log has been cut, shortened or deleted since, so that the result is worthless
     boolean replace(int seenTruncations, List<LogSegment> old, LogSegment cleaned) {
-        return replace(seenTruncations, old, cleaned, LeaderEpochHistory.EMPTY);
-    }
-
-    /// For a skipped range from that offset on, which was repaired before the last restart.
-    void checkRepairedEarlier(long offset) {
-        content.lock();
-        try {
-            var state = content.state();
-            for (int i = Math.max(state.floor(offset), 0); state.open() && i < state.segments().length; i++) {
-                producers.checkRepaired(state.segments()[i]);
-            }
-        } catch (IOException e) {
-            throw home.failed(e);
-        } finally {
-            content.unlock();
-        }
+        return replace(seenTruncations, old, cleaned, LeaderEpochHistory.EMPTY, () -> {});
     }
 
     /// @param restored the leader epochs of batches that came from another replica
     boolean replaceRepaired(int seenTruncations, LogSegment old, LogSegment repaired, LeaderEpochHistory restored) {
-        content.lock();
-        try {
-            producers.checkRepaired(repaired);
-        } catch (IOException e) {
-            throw home.failed(e);
-        } finally {
-            content.unlock();
-        }
-        return replace(seenTruncations, List.of(old), repaired, restored);
+        return replace(seenTruncations, List.of(old), repaired, restored, () -> {
+            producers.saveSkippedRange();
+            producers.checkRepaired(repaired, content.state().view().logStartOffset());
+        });
     }
 
+    /// @param before runs under the lock, before any file is renamed
     private boolean replace(
-            int seenTruncations, List<LogSegment> old, LogSegment cleaned, LeaderEpochHistory restored) {
+            int seenTruncations,
+            List<LogSegment> old,
+            LogSegment cleaned,
+            LeaderEpochHistory restored,
+            LogHome.Preparation before) {
         var place = home.place();
         try {
             content.lock();
@@ -175,6 +160,7 @@ final class SegmentReplacement {
                 home.prepare(() -> {
                     home.beforeChange();
                     home.beforeReplacement();
+                    before.run();
                 });
                 exchangeFiles(old, cleaned);
                 if (!restored.isEmpty()) {

@@ -100,13 +100,20 @@ class MendingTest {
         assertThat(log.damages()).isEmpty();
         log.setOutdated(false);
         assertThat(log.isOutdated()).isEqualTo(transactional);
+        long unstable = transactional ? 0 : Long.MAX_VALUE;
+        assertThat(log.view().firstUnstableOffset()).isEqualTo(unstable);
 
-        fixture.dirs().close();
+        if (restarts) {
+            fixture.dirs().close();
+        } else {
+            storage.killProcess();
+        }
         log = fixture.reopen();
         log.open();
+        assertThat(log.isOutdated()).as("after a restart before the copy").isEqualTo(transactional);
+        assertThat(log.view().firstUnstableOffset()).isEqualTo(unstable);
         assertThat(fixture.dirs().scrubber().mendNext((_, _, _) -> skipped.duplicate(), pace))
                 .isFalse();
-        assertThat(log.isOutdated()).as("after a restart before the copy").isEqualTo(transactional);
     }
 
     @Seeds(count = 30)
