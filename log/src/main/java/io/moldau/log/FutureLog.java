@@ -4,8 +4,10 @@ import io.moldau.common.Uuid;
 import io.moldau.log.epoch.LeaderEpochCheckpoint;
 import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.log.producer.CompletedTransaction;
+import io.moldau.log.producer.ProducerStates;
 import io.moldau.log.recovery.OffsetFile;
 import io.moldau.log.recovery.PartitionMetadataFile;
+import io.moldau.log.recovery.SkippedRangeFile;
 import io.moldau.log.segment.FilePayload;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentFiles;
@@ -544,7 +546,12 @@ public final class FutureLog {
 
     /// Under the log's lock, by the log.
     @Nullable
-    Arrived complete(List<LogSegment> segments, LogSummary summary, LeaderEpochHistory epochs, Demands demands)
+    Arrived complete(
+            List<LogSegment> segments,
+            LogSummary summary,
+            LeaderEpochHistory epochs,
+            ProducerStates producers,
+            Demands demands)
             throws IOException {
         reconcile(segments, demands.truncations());
         if (!prepared || !fewIsLeft(segments)) {
@@ -559,6 +566,7 @@ public final class FutureLog {
         copySnapshot(demands.newestSnapshot());
         onTarget(() -> {
             OffsetFile.copyAll(storage, log.directory(), directory);
+            SkippedRangeFile.save(storage, directory, producers);
             if (!epochs.equals(durableEpochs)) {
                 writeEpochs(epochs);
             }

@@ -252,6 +252,7 @@ final class SegmentReplacement {
                     old,
                     saver.summary(),
                     epochs.stored(),
+                    producers.states(),
                     new FutureLog.Demands(flush.flushedUpTo(), producers.newestSnapshot(), content.truncations()));
             if (arrived == null) {
                 return null;

@@ -18,7 +18,9 @@ import io.moldau.log.ReadOutcome;
 import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.clean.CleanerConfig;
 import io.moldau.log.clean.CleaningPace;
+import io.moldau.log.producer.ProducerStates;
 import io.moldau.log.recovery.SegmentGaps;
+import io.moldau.log.recovery.SkippedRangeFile;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.log.storage.StorageException;
 import io.moldau.testing.MockTime;
@@ -131,6 +133,29 @@ class LogDirMovesTest {
         return bytes == null
                 ? ""
                 : StandardCharsets.UTF_8.decode(bytes.duplicate()).toString();
+    }
+
+    @Test
+    void aRangeThatTheProducerReplaySkippedMovesWithTheLog() throws IOException {
+        var machine = new Machine(1);
+        var open = new BatchBuilder()
+                .producer(7, (short) 0, 0)
+                .transactional(true)
+                .append(time.milliseconds(), new byte[1], new byte[1])
+                .build();
+        machine.append(open, AppendOrigin.CLIENT, 1);
+        var skipped = new ProducerStates();
+        skipped.missed(0, 1);
+        SkippedRangeFile.save(machine.storage, machine.log().directory(), skipped);
+        machine.dirs.close();
+        machine.dirs = machine.open(FIRST, SECOND);
+
+        machine.finish(machine.begin(machine.log().logDir().equals(FIRST) ? SECOND : FIRST));
+
+        machine.dirs.close();
+        machine.dirs = machine.open(FIRST, SECOND);
+        machine.log().open();
+        assertThat(machine.log().isOutdated()).isTrue();
     }
 
     @Test
