@@ -3,6 +3,8 @@ package io.moldau.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.broker.component.tier.TierNames;
+import io.moldau.common.Uuid;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.log.PartitionLog;
 import io.moldau.testing.Await;
@@ -20,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.DoubleAdder;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -114,6 +117,33 @@ class TieredStorageTest {
 
         admin.deleteTopics(List.of("orders")).all().get();
         await("only the marker is left", () -> bytesIn(store()) < 100);
+    }
+
+    @Test
+    void aFailedUploadIsRetriedOncePerInterval() throws Exception {
+        start(1, List.of(1));
+        Node node = cluster.node(1);
+        await("the store's id", () -> !node.metadata().image().tiers().storeId().equals(Uuid.ZERO));
+        String prefix = TierNames.partition(node.metadata().image().tiers().storeId(), logOn(1).topicId(), 0);
+        Files.createDirectories(store().resolve(prefix).getParent());
+        Path obstacle = Files.createFile(store().resolve(prefix));
+        write(3);
+        await("a failure", () -> errors() > 0);
+
+        long begin = System.nanoTime();
+        double before = errors();
+        await("more failures", () -> errors() >= before + 10);
+
+        assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThanOrEqualTo(Duration.ofMillis(8 * 100));
+        Files.delete(obstacle);
+        await("the upload", () -> offset(OffsetSpec.latestTiered()) > 0);
+    }
+
+    private double errors() {
+        var errors = new DoubleAdder();
+        cluster.node(1)
+                .report((name, value, _) -> errors.add(name.equals("moldau_tier_task_errors_total") ? value : 0));
+        return errors.sum();
     }
 
     @Test

@@ -59,6 +59,9 @@ final class TierLeader {
     /// When a segment may next be closed for its age or size.
     long nextRollNanos;
 
+    /// When a step may follow one that failed. Each attempt at an upload reads the whole segment.
+    long nextAttemptNanos;
+
     TierLeader(
             NodeContext node,
             TierStore tiers,
@@ -68,6 +71,7 @@ final class TierLeader {
             long deleteDelayMs) {
         this.quota = quota;
         this.nextRollNanos = node.time().nanoseconds();
+        this.nextAttemptNanos = nextRollNanos;
         this.node = node;
         this.tiers = tiers;
         this.partition = partition;

@@ -199,9 +199,15 @@ public final class TierTask implements Task {
                 partition.rollSegment();
                 leader.nextRollNanos = now + rollIntervalNanos;
             }
+            if (now - leader.nextAttemptNanos < 0) {
+                return;
+            }
             long owed = quota.waitNanos();
             try {
                 busy |= leader.step(settings, node.image());
+            } catch (StoreException | IOException e) {
+                leader.nextAttemptNanos = node.time().nanoseconds() + intervalNanos;
+                throw e;
             } finally {
                 lastUploader = quota.waitNanos() > owed ? partition : lastUploader;
             }
