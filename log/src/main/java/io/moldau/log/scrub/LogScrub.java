@@ -4,9 +4,11 @@ import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.segment.CheckedRegions;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentSet;
+import io.moldau.log.storage.DiskException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.List;
 
 /// Reads all of a log's records and checks them and the indexes, at the pace it is given. What is damaged the log is
 /// told of. Used by one thread; the log is appended to and read meanwhile.
@@ -37,8 +39,20 @@ public final class LogScrub {
                     // It goes with the next retention.
                     continue;
                 }
-                if (!scrub(log, view, segments.get(i), size, endOffset)) {
-                    return -1;
+                LogSegment segment = segments.get(i);
+                try {
+                    if (!scrub(log, view, segment, size, endOffset)) {
+                        return -1;
+                    }
+                } catch (DiskException e) {
+                    if (e.isClosedFile()) {
+                        throw e;
+                    }
+                    // Its indexes cannot be loaded. A repair builds new ones.
+                    log.damaged(
+                            view,
+                            segment,
+                            List.of(Damage.ofIndex(segment.baseOffset(), String.valueOf(e.getMessage()))));
                 }
                 bytes += size;
             }
@@ -48,7 +62,8 @@ public final class LogScrub {
 
     private boolean scrub(ScrubbedLog log, SegmentSet view, LogSegment segment, int size, long endOffset)
             throws IOException {
-        var check = new SegmentCheck(segment, new SegmentCheck.Bounds(size, endOffset, view.leaderEpochs()), buffer);
+        var check = new SegmentCheck(segment, new SegmentCheck.Bounds(size, endOffset, view.leaderEpochs()), buffer)
+                .treatingReadErrorsAsDamage();
         var indexes = segment.checkIndexes();
         var found = new ArrayList<Damage>();
         int regionStart = 0;

@@ -99,7 +99,10 @@ public final class Mending {
 
     private Outcome write(SegmentSet view, LogSegment segment, LogSegment mended, long endOffset) throws IOException {
         var check = new SegmentCheck(
-                segment, new SegmentCheck.Bounds(segment.sizeInBytes(), endOffset, view.leaderEpochs()), checking);
+                        segment,
+                        new SegmentCheck.Bounds(segment.sizeInBytes(), endOffset, view.leaderEpochs()),
+                        checking)
+                .treatingReadErrorsAsDamage();
         int copyFrom = 0;
         while (true) {
             if (check.next()) {

@@ -3,6 +3,7 @@ package io.moldau.log.scrub;
 import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.log.recovery.BatchFinder;
 import io.moldau.log.segment.LogSegment;
+import io.moldau.log.storage.DiskException;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -49,6 +50,11 @@ public final class SegmentCheck {
     /// No epoch, not even a damaged one that could be one.
     private static final int NONE = Integer.MIN_VALUE;
 
+    private static final int PAGE_BYTES = 4096;
+
+    /// A failing read can take seconds. After so many, the rest of the segment counts as unreadable.
+    private static final int MAX_FAILED_READS = 64;
+
     private final LogSegment segment;
     private final Bounds bounds;
     private final ByteBuffer buffer;
@@ -65,6 +71,9 @@ public final class SegmentCheck {
     private int otherEpochBefore = NONE;
     private @Nullable Damage damage;
     private LogSegment.@Nullable Entries entries;
+    private boolean readErrorsAreDamage;
+    private int failedReads;
+    private @Nullable DiskException readError;
 
     /// @param buffer scratch space, the larger the faster; at least a header long
     public SegmentCheck(LogSegment segment, Bounds bounds, ByteBuffer buffer) {
@@ -73,6 +82,12 @@ public final class SegmentCheck {
         this.buffer = buffer.clear().limit(0);
         this.checksummed = buffer.duplicate();
         this.expectedOffset = segment.baseOffset();
+    }
+
+    /// Treats a bad sector as corrupt records. Not for recovery, which would truncate them.
+    SegmentCheck treatingReadErrorsAsDamage() {
+        readErrorsAreDamage = true;
+        return this;
     }
 
     /// A [BatchFinder].
@@ -336,7 +351,8 @@ public final class SegmentCheck {
                 to,
                 expectedOffset,
                 toOffset,
-                "'" + segment.path() + "' at byte " + from + ": " + wrong,
+                "'" + segment.path() + "' at byte " + from + ": " + wrong
+                        + (readError == null ? "" : "; " + readError.getMessage()),
                 false);
     }
 
@@ -386,9 +402,37 @@ public final class SegmentCheck {
             return true;
         }
         buffer.clear().limit(Math.min(buffer.capacity(), Math.max(wanted, bounds.size() - position)));
-        int read = segment.file().read(buffer, position);
+        if (failedReads < MAX_FAILED_READS && !tryRead(position)) {
+            readUpToBadPage(position);
+        }
         buffer.flip();
         bufferStart = position;
-        return read >= wanted;
+        return buffer.limit() >= wanted;
+    }
+
+    private void readUpToBadPage(int position) throws IOException {
+        int end = buffer.limit();
+        for (int done = 0; done < end; done = buffer.position()) {
+            int pageEnd = Math.min(end, done + PAGE_BYTES - (position + done) % PAGE_BYTES);
+            buffer.limit(pageEnd).position(done);
+            if (!tryRead(position + done) || buffer.hasRemaining()) {
+                buffer.position(done);
+                failedReads++;
+                return;
+            }
+        }
+    }
+
+    private boolean tryRead(int position) throws IOException {
+        try {
+            segment.file().read(buffer, position);
+            return true;
+        } catch (DiskException e) {
+            if (!readErrorsAreDamage || e.isClosedFile()) {
+                throw e;
+            }
+            readError = e;
+            return false;
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.moldau.log.storage;
 
 import io.moldau.common.FullDisk;
 import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
 
 /// A read, write, truncation or force of an open file failed. The message begins with the file, since the
@@ -33,6 +34,11 @@ public final class DiskException extends IOException {
     /// Whether the volume, or what this user may have of it, is full: the one failure that can end by itself.
     public boolean outOfSpace() {
         return outOfSpace;
+    }
+
+    /// Whether the file was closed meanwhile, which says nothing about the disk.
+    public boolean isClosedFile() {
+        return getCause() instanceof ClosedChannelException;
     }
 
     /// Whether a failure, or what it stems from, is a full volume.

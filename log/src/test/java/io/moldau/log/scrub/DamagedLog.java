@@ -123,6 +123,15 @@ final class DamagedLog {
         return fixture.reopen();
     }
 
+    /// Makes one byte of a file of records unreadable.
+    void addBadSector() throws IOException {
+        var files = storage.files(PARTITION).entrySet().stream()
+                .filter(file -> file.getKey().endsWith(".log") && file.getValue().length > 0)
+                .toList();
+        var file = files.get(random.nextInt(files.size()));
+        storage.failReadsAt(PARTITION.resolve(file.getKey()), random.nextInt(file.getValue().length));
+    }
+
     /// Changes one bit of a file of records.
     String flip() {
         try {

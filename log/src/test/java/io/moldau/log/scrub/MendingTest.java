@@ -67,6 +67,24 @@ class MendingTest {
         assertThat(LogFixture.batches(damaged.log())).hasSize(damaged.written.size());
     }
 
+    @Seeds(count = 60)
+    void aBadSectorIsRepairedAndHidesNoOtherCorruption(long seed) throws IOException {
+        var damaged = DamagedLog.contiguous(new Random(seed));
+        damaged.log().roll();
+        damaged.addBadSector();
+        damaged.flip();
+        var scrubber = damaged.fixture.dirs().scrubber();
+
+        assertThat(scrubber.scrubNext(pace, WEEK_MS)).isTrue();
+
+        assertThat(damaged.log().damages()).anyMatch(it -> it.what().contains("Input/output error"));
+        while (scrubber.mendNext(replica(damaged), pace)) {}
+        assertThat(damaged.log().damages()).isEmpty();
+        damaged.restart();
+        assertThat(damaged.refused()).isEmpty();
+        assertThat(LogFixture.batches(damaged.log())).hasSize(damaged.written.size());
+    }
+
     @ParameterizedTest
     @CsvSource({"true, false", "true, true", "false, false", "false, true"})
     void aReplicaIsCopiedAgainIfItsReplaySkippedATransaction(boolean transactional, boolean restarts)

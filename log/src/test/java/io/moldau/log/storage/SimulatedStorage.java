@@ -75,6 +75,7 @@ public final class SimulatedStorage implements LogStorage {
         byte[] durable = new byte[0];
         final List<Change> pending = new ArrayList<>();
         long modifiedMs;
+        long badByte = -1;
 
         void apply(Change change) {
             var data = change.data();
@@ -238,6 +239,11 @@ public final class SimulatedStorage implements LogStorage {
     public synchronized void flipBit(Path path, long bit) throws IOException {
         var file = file(path);
         file.bytes[(int) (bit / 8)] ^= (byte) (1 << (bit % 8));
+    }
+
+    /// Fails every read of an open file that includes this byte, like a bad sector.
+    public synchronized void failReadsAt(Path path, long position) throws IOException {
+        file(path).badByte = position;
     }
 
     /// Replaces a file behind the log's back.
@@ -491,6 +497,9 @@ public final class SimulatedStorage implements LogStorage {
             synchronized (SimulatedStorage.this) {
                 checkAlive();
                 int count = (int) Math.clamp(node.size - position, 0, target.remaining());
+                if (node.badByte >= position && node.badByte < position + count) {
+                    throw new DiskException(path, "read", new IOException("Input/output error"));
+                }
                 target.put(node.bytes, (int) Math.min(position, node.size), count);
                 bytesRead += count;
                 return count;
