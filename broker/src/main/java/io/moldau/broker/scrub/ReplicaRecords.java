@@ -64,6 +64,11 @@ public final class ReplicaRecords implements SoundRecords {
     public @Nullable ByteBuffer fetch(SegmentedLog log, long offset, long upTo) {
         release();
         MetadataImage now = image.get();
+        BrokerRegistration self = now.cluster().broker(localId);
+        if (self == null || self.fenced()) {
+            // Its metadata may be old, and the other brokers may be starting too.
+            throw new ApiException(Errors.KAFKA_STORAGE_ERROR, "this broker has not joined the cluster yet");
+        }
         TopicImage topic = now.topics().topic(log.topicPartition().topic());
         PartitionRegistration partition =
                 topic == null ? null : topic.partition(log.topicPartition().partition());

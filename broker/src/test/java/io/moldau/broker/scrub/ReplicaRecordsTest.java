@@ -81,6 +81,13 @@ class ReplicaRecordsTest {
         assertThat(log.isOutdated()).isFalse();
     }
 
+    @Test
+    void aBrokerThatIsStartingDoesNotConcludeThatNoReplicaHasTheRecords() {
+        metadata.broker(1, true, "PLAINTEXT").broker(2, true, "PLAINTEXT").publish();
+
+        assertThatThrownBy(() -> fetch(Errors.NONE, 5)).hasMessageContaining("has not joined the cluster");
+    }
+
     private @Nullable ByteBuffer fetch(Errors error, long point) {
         var client = new PartitionClient(
                 (_, _, request, _) -> CompletableFuture.completedFuture(new PeerResponse(
