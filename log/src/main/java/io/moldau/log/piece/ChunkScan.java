@@ -15,7 +15,13 @@ final class ChunkScan {
 
     private static final int WINDOW_BYTES = 256 * 1024;
 
+    /// Judges the leader epoch of each batch, which its checksum does not cover.
+    interface EpochCheck {
+        void verify(long offset, int epoch) throws IOException;
+    }
+
     private final ObjectContent records;
+    private final EpochCheck epochs;
     private final long size;
     private final ByteBuffer window;
     private long windowEnd;
@@ -24,7 +30,8 @@ final class ChunkScan {
     private final CRC32C batchCrc = new CRC32C();
     private final CRC32C chunkCrc = new CRC32C();
 
-    ChunkScan(ObjectContent records) {
+    ChunkScan(ObjectContent records, EpochCheck epochs) {
+        this.epochs = epochs;
         this.records = records;
         this.size = records.size();
         this.window = ByteBuffer.allocate((int) Math.min(size, WINDOW_BYTES)).limit(0);
@@ -61,6 +68,7 @@ final class ChunkScan {
                 maxTimestamp = -1;
             }
             verifyBatch(batchBytes, batchBase);
+            epochs.verify(batchBase, header.getInt(RecordBatch.PARTITION_LEADER_EPOCH_OFFSET));
             maxTimestamp = Math.max(maxTimestamp, header.getLong(RecordBatch.MAX_TIMESTAMP_OFFSET));
             nextOffset = batchEnd;
             position += batchBytes;

@@ -42,8 +42,14 @@ public final class Pieces {
     /// @throws StoreException of kind SOURCE if they are unreadable, corrupt or outside the offsets
     public static List<Chunk> scan(ObjectContent records, long baseOffset, long endOffset, int chunkBytes)
             throws StoreException {
+        return scan(records, baseOffset, endOffset, chunkBytes, (_, _) -> {});
+    }
+
+    static List<Chunk> scan(
+            ObjectContent records, long baseOffset, long endOffset, int chunkBytes, ChunkScan.EpochCheck epochs)
+            throws StoreException {
         try {
-            return new ChunkScan(records).run(baseOffset, endOffset, chunkBytes);
+            return new ChunkScan(records, epochs).run(baseOffset, endOffset, chunkBytes);
         } catch (IOException e) {
             throw new StoreException(
                     Kind.SOURCE, "Cannot upload offsets " + baseOffset + " to " + endOffset + ": " + e.getMessage(), e);

@@ -1,9 +1,11 @@
 package io.moldau.log.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.moldau.log.LogFixture;
+import io.moldau.log.piece.CorruptBatchException;
 import io.moldau.log.piece.SegmentPiece;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.MockTime;
@@ -154,6 +156,25 @@ class CorruptFlushedBatchTest {
             var piece = SegmentPiece.of(segments, 0, 1, 1 << 20, () -> null, () -> {});
 
             assertThat(piece.records().size()).isEqualTo(segments.sizeOf(0) / FLUSHED * (FLUSHED - 1));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void aBatchWithAFlippedEpochIsNotUploaded(int corrupt) throws Exception {
+        var storage = new SimulatedStorage(time, new Random(1));
+        var fixture = new LogFixture(storage, DIRECTORY, time);
+        for (int i = 0; i < 3; i++) {
+            fixture.append(fixture.batch(1));
+        }
+        fixture.log().roll();
+        storage.flipBit(
+                SEGMENT, 8 * (corrupt * storage.size(SEGMENT) / 3 + RecordBatch.PARTITION_LEADER_EPOCH_OFFSET + 2));
+
+        try (var segments = Objects.requireNonNull(fixture.log().pinSegments())) {
+            assertThatThrownBy(() -> SegmentPiece.of(segments, 0, 0, 1 << 20, () -> null, () -> {}))
+                    .hasCauseInstanceOf(CorruptBatchException.class)
+                    .hasMessageContainingAll("offset " + corrupt + " is corrupt", "leader epoch");
         }
     }
 
