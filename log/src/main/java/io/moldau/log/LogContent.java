@@ -169,7 +169,6 @@ final class LogContent {
         highWatermark = Math.clamp(highWatermark, loaded.logStartOffset(), loaded.logEndOffset());
         producers.loaded(loaded.producers(), loaded.newestSnapshotOffset());
         producers.states().onHighWatermark(highWatermark);
-        producers.checkRepairedEarlier(loaded.segments(), loaded.logStartOffset());
         producers.noteTransactions(loaded.logStartOffset());
         if (viewKnown && loaded.logEndOffset() != before.logEndOffset()) {
             LOG.error(

@@ -4,7 +4,6 @@ import io.moldau.log.producer.ProducerSnapshot;
 import io.moldau.log.producer.ProducerStates;
 import io.moldau.log.producer.TransactionTerms;
 import io.moldau.log.producer.VerificationGuard;
-import io.moldau.log.recovery.BatchScan;
 import io.moldau.log.recovery.ProducerRecovery;
 import io.moldau.log.recovery.SkippedRangeFile;
 import io.moldau.log.scrub.SegmentCheck;
@@ -165,37 +164,17 @@ final class LogProducers {
 
     /// Looks for transactions in the range that a replay had to skip, before a repair makes its batches readable.
     void checkRepaired(LogSegment segment, long logStartOffset) throws IOException {
-        if (missedTransaction || states.missedTo() <= segment.baseOffset()) {
-            return;
-        }
-        int size = segment.sizeInBytes();
-        int from = segment.positionOf(
-                states.missedFrom(), size, environment.scratch().get());
-        if (from >= 0) {
-            BatchScan.streaming().scan(segment, from, size, true, (batch, _) -> {
-                boolean missed = batch.baseOffset() < states.missedTo();
-                missedTransaction |= missed && batch.isTransactional();
-                return missed;
-            });
-        }
-        if (missedTransaction) {
+        var range = new SkippedRangeFile.Range(states.missedFrom(), states.missedTo());
+        if (range.hasTransactionIn(segment, environment.scratch().get())) {
+            missedTransaction = true;
             LOG.warn(
                     "Repaired records belong to a transaction whose state is unknown. read_committed consumers wait"
-                            + " before them until the log is copied again, which needs another in-sync replica"
+                            + " before them until the log is copied again from an in-sync replica, or this broker restarts"
                             + " partition={} offset={}",
                     home.topicPartition(),
                     states.missedFrom());
             noteTransactions(logStartOffset);
             environment.watchList().add(home.topicPartition());
-        }
-    }
-
-    /// The same for a log that is being opened, which may have been repaired before the restart.
-    void checkRepairedEarlier(List<LogSegment> segments, long logStartOffset) throws IOException {
-        for (int i = 0; i < segments.size(); i++) {
-            if (i + 1 == segments.size() || segments.get(i + 1).baseOffset() > states.missedFrom()) {
-                checkRepaired(segments.get(i), logStartOffset);
-            }
         }
     }
 
@@ -262,6 +241,7 @@ final class LogProducers {
         if (states.missedTo() >= 0) {
             SkippedRangeFile.delete(environment.storage(), home.directory());
         }
+        missedTransaction = false;
         newestSnapshot = restored.isEmpty() ? -1 : offset;
         states = restored.orElseGet(ProducerStates::new);
     }

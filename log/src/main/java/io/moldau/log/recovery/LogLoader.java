@@ -155,6 +155,7 @@ public final class LogLoader {
                     0);
         }
         var epochsInFile = epochRecovery.readEpochs();
+        rebuildIfSkippedTransactionIsRepaired();
         abortedAreKnown = !storage.exists(directory.resolve(REBUILD_MARKER))
                 && new AbortCheck(segments, known, scratch).indexesAreIntact();
         if (!abortedAreKnown) {
@@ -208,6 +209,24 @@ public final class LogLoader {
                 newestSnapshot,
                 bytesScanned,
                 bytesCut);
+    }
+
+    /// The snapshots after such a transaction lack it, and so may the transaction indexes.
+    private void rebuildIfSkippedTransactionIsRepaired() throws IOException {
+        var range = SkippedRangeFile.read(storage, directory, logStartOffset(), Long.MAX_VALUE);
+        if (range == null) {
+            return;
+        }
+        for (var segment : LogDigest.from(segments, range.from())) {
+            if (range.hasTransactionIn(segment, scratch)) {
+                LOG.warn("Rebuilding the state of transactions after a repair directory={}", directory);
+                storage.replace(directory.resolve(REBUILD_MARKER), new byte[0], true);
+                new ProducerRecovery(storage, directory, topicId, partition, segments, snapshots)
+                        .deleteSnapshotsAfter(range.from());
+                SkippedRangeFile.delete(storage, directory);
+                return;
+            }
+        }
     }
 
     /// No later flush covers the indexes below the recovery point.

@@ -294,10 +294,7 @@ public final class ProducerRecovery {
 
         /// The log ends here: snapshots that are of no use for it go.
         ProducerStates finish(long endOffset) throws IOException {
-            for (long behindEnd : List.copyOf(snapshots.tailSet(endOffset, false))) {
-                empty(behindEnd);
-                delete(behindEnd);
-            }
+            deleteSnapshotsAfter(endOffset);
             removeStray();
             ProducerStates result = isOutdated(endOffset) ? fromSegmentsAlone(endOffset) : states;
             SkippedRangeFile.restore(storage, directory, result, logStartOffset, endOffset);
@@ -349,6 +346,13 @@ public final class ProducerRecovery {
             if (!ofSegment && offset != newest) {
                 delete(offset);
             }
+        }
+    }
+
+    void deleteSnapshotsAfter(long offset) throws IOException {
+        for (long later : List.copyOf(snapshots.tailSet(offset, false))) {
+            empty(later);
+            delete(later);
         }
     }
 

@@ -138,12 +138,7 @@ class LogDirMovesTest {
     @Test
     void aRangeThatTheProducerReplaySkippedMovesWithTheLog() throws IOException {
         var machine = new Machine(1);
-        var open = new BatchBuilder()
-                .producer(7, (short) 0, 0)
-                .transactional(true)
-                .append(time.milliseconds(), new byte[1], new byte[1])
-                .build();
-        machine.append(open, AppendOrigin.CLIENT, 1);
+        machine.append("skipped");
         var skipped = new ProducerStates();
         skipped.missed(0, 1);
         SkippedRangeFile.save(machine.storage, machine.log().directory(), skipped);
@@ -152,10 +147,7 @@ class LogDirMovesTest {
 
         machine.finish(machine.begin(machine.log().logDir().equals(FIRST) ? SECOND : FIRST));
 
-        machine.dirs.close();
-        machine.dirs = machine.open(FIRST, SECOND);
-        machine.log().open();
-        assertThat(machine.log().isOutdated()).isTrue();
+        assertThat(machine.storage.list(machine.log().directory())).contains("producer-replay-skipped.tmp");
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.moldau.log.LogConfig;
 import io.moldau.log.LogFixture;
 import io.moldau.log.LogSlice;
 import io.moldau.log.ReadOutcome;
+import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.storage.SimulatedStorage;
@@ -16,6 +17,7 @@ import io.moldau.testing.MockTime;
 import io.moldau.testing.Seeds;
 import io.moldau.testing.StagesFaults;
 import io.moldau.wire.record.BatchBuilder;
+import io.moldau.wire.record.ControlRecord;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -120,6 +122,14 @@ class MendingTest {
         assertThat(log.isOutdated()).isEqualTo(transactional);
         long unstable = transactional ? 0 : Long.MAX_VALUE;
         assertThat(log.view().firstUnstableOffset()).isEqualTo(unstable);
+        if (transactional) {
+            var marker = ControlRecord.endTransactionBatch(
+                    9, (short) 0, time.milliseconds(), new ControlRecord.EndTransaction(false, 1));
+            log.appendAsLeader(marker, LogFixture.EPOCH, AppendOrigin.COORDINATOR, time.milliseconds());
+            log.setHighWatermark(log.logEndOffset());
+            log.flush();
+            fixture.dirs().checkpoint();
+        }
 
         if (restarts) {
             fixture.dirs().close();
@@ -128,10 +138,13 @@ class MendingTest {
         }
         log = fixture.reopen();
         log.open();
-        assertThat(log.isOutdated()).as("after a restart before the copy").isEqualTo(transactional);
-        assertThat(log.view().firstUnstableOffset()).isEqualTo(unstable);
         assertThat(fixture.dirs().scrubber().mendNext((_, _, _) -> skipped.duplicate(), pace))
                 .isFalse();
+        assertThat(log.isOutdated())
+                .as("after a restart, which rebuilds the state")
+                .isFalse();
+        assertThat(log.view().firstUnstableOffset()).isEqualTo(Long.MAX_VALUE);
+        assertThat(log.abortedTransactions(0, Long.MAX_VALUE)).hasSize(transactional ? 1 : 0);
     }
 
     @Seeds(count = 30)
