@@ -64,11 +64,16 @@ public final class ReplicaRecords implements SoundRecords {
     public @Nullable ByteBuffer fetch(SegmentedLog log, long offset, long upTo) {
         release();
         MetadataImage now = image.get();
+        ByteBuffer batches = fetchFromAny(now, log, offset, upTo);
         BrokerRegistration self = now.cluster().broker(localId);
-        if (self == null || self.fenced()) {
+        if (batches == null && (self == null || self.fenced())) {
             // Its metadata may be old, and the other brokers may be starting too.
             throw new ApiException(Errors.KAFKA_STORAGE_ERROR, "this broker has not joined the cluster yet");
         }
+        return batches;
+    }
+
+    private @Nullable ByteBuffer fetchFromAny(MetadataImage now, SegmentedLog log, long offset, long upTo) {
         TopicImage topic = now.topics().topic(log.topicPartition().topic());
         PartitionRegistration partition =
                 topic == null ? null : topic.partition(log.topicPartition().partition());
