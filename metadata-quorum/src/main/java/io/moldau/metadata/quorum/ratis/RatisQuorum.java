@@ -84,6 +84,7 @@ public final class RatisQuorum implements MetadataQuorum {
     private final Hazards hazards;
     private final DiskWatch diskWatch;
     private final QuorumWatch quorumWatch;
+    private final ElectionWatch electionWatch;
     private final PeerAddresses addresses;
     private final RatisRequests requests;
     private final Time time;
@@ -193,6 +194,7 @@ public final class RatisQuorum implements MetadataQuorum {
         this.admission = admission;
         this.hazards = hazards;
         this.diskWatch = new DiskWatch(hazards, directory.path());
+        this.electionWatch = new ElectionWatch(faults, directory.path());
         this.quorumWatch = new QuorumWatch(hazards, time.nanoseconds());
         this.addresses = new PeerAddresses(
                 Stream.concat(config.voters().stream(), Stream.of(config.self()))
@@ -843,6 +845,7 @@ public final class RatisQuorum implements MetadataQuorum {
             admission.leadershipInDoubt();
         }
         handOverWhatHangs();
+        electionWatch.observe(member.closing ? null : member.division);
         GuardedServer current = member.serving;
         RaftLog log = member.log();
         if (current == null || log == null || !log.isOpened()) {
