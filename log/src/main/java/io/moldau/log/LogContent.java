@@ -184,6 +184,9 @@ final class LogContent {
         }
         if (!viewKnown) {
             home.noteUnsaved();
+        }
+        if (!viewKnown || loaded.segments().isEmpty()) {
+            // A log without records is accepted even if its folder is gone.
             home.lookForDirectory();
         }
         long firstStored = loaded.segments().isEmpty()
