@@ -43,6 +43,10 @@ public final class ReadGuard {
             throws IOException {
         refuse(segment, offset);
         var check = new SegmentCheck(segment, bounds, buffer);
+        if (hasCorruptRecords(segment)) {
+            // It reads ahead, perhaps into a bad sector that the scrub has found.
+            check.treatingReadErrorsAsDamage();
+        }
         begin(check, segment, bounds, offset);
         var found = new ArrayList<Damage>();
         int regionStart = check.nextPosition();
@@ -151,6 +155,15 @@ public final class ReadGuard {
     }
 
     // ---- what is known
+
+    private boolean hasCorruptRecords(LogSegment segment) {
+        for (var damage : damages) {
+            if (damage.segment() == segment.baseOffset() && damage.ofRecords()) {
+                return true;
+            }
+        }
+        return false;
+    }
 
     private boolean isKnown(Damage damage) {
         for (var known : damages) {

@@ -19,6 +19,7 @@ import io.moldau.testing.StagesFaults;
 import io.moldau.wire.record.BatchBuilder;
 import io.moldau.wire.record.ControlRecord;
 import io.moldau.wire.record.RecordBatch;
+import io.moldau.wire.record.RecordBatches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Objects;
@@ -85,6 +86,28 @@ class MendingTest {
         damaged.restart();
         assertThat(damaged.refused()).isEmpty();
         assertThat(LogFixture.batches(damaged.log())).hasSize(damaged.written.size());
+    }
+
+    @Test
+    void aKnownBadSectorLeavesTheOtherRecordsReadable() throws IOException {
+        var time = new MockTime();
+        var storage = new SimulatedStorage(time, new Random(1));
+        var fixture = new LogFixture(storage, DamagedLog.DIRECTORY, time);
+        for (int i = 0; i < 9; i++) {
+            fixture.append(fixture.batch(1_000));
+        }
+        var segment = DamagedLog.PARTITION.resolve("00000000000000000000.log");
+        storage.failReadsAt(segment, storage.size(segment) / 2);
+
+        assertThat(fixture.dirs().scrubber().scrubNext(pace, WEEK_MS)).isTrue();
+
+        assertThat(RecordBatches.toList(LogFixture.bytes(fixture.log(), 0, 4_000)))
+                .hasSize(4);
+        assertThat(RecordBatches.toList(LogFixture.bytes(fixture.log(), 5_000, 9_000)))
+                .hasSize(4);
+        assertThatThrownBy(() -> LogFixture.bytes(fixture.log(), 4_000, 5_000))
+                .isInstanceOf(ApiException.class)
+                .hasMessageContaining("Input/output error");
     }
 
     @ParameterizedTest
