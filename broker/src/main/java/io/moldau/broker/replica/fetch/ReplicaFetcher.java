@@ -134,10 +134,18 @@ final class ReplicaFetcher {
         /// Of a response that was discarded. The leader sends it again only if the position is repeated.
         private long discardedHighWatermark = -1;
 
+        /// Whether a response of this leader has been applied. Until then the replica cannot tell that it has caught
+        /// up.
+        private boolean hasLeaderHighWatermark;
+
         Followed(Key key, Partition partition, FollowerTerm term) {
             this.key = key;
             this.partition = partition;
             this.term = term;
+        }
+
+        boolean lacks(long leaderHighWatermark) {
+            return leaderHighWatermark > (hasLeaderHighWatermark ? partition.highWatermark() : -1);
         }
 
         /// Its state if it fetches, else null.
@@ -496,7 +504,7 @@ final class ReplicaFetcher {
             holdBack(it);
             FetcherState state = it.fetching();
             if (state != null) {
-                boolean lacksHighWatermark = it.discardedHighWatermark > it.partition.highWatermark();
+                boolean lacksHighWatermark = it.lacks(it.discardedHighWatermark);
                 if (lacksHighWatermark && !state.isSameAs(it.told)) {
                     repeatNext.add(it);
                 } else {
@@ -609,7 +617,7 @@ final class ReplicaFetcher {
                 // An answer to a question that was asked anew meanwhile is worth nothing.
                 if (it != null && asked != null && it.toldBy <= sent.number() && asked.isSameAs(it.told)) {
                     take(it, asked, data);
-                } else if (it != null && data.highWatermark() > it.partition.highWatermark()) {
+                } else if (it != null && it.lacks(data.highWatermark())) {
                     it.discardedHighWatermark = data.highWatermark();
                     touched.add(it);
                 }
@@ -659,6 +667,7 @@ final class ReplicaFetcher {
                     followed.putLast(it.key, it);
                 }
                 appending++;
+                it.hasLeaderHighWatermark = true;
                 it.partition.appendAsFollower(
                         it.term,
                         asked.fetchOffset(),

@@ -14,8 +14,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A follower has two fetches in flight, and discards the first response for a partition whose leader epoch has
 /// changed.
@@ -70,8 +71,7 @@ class DiscardedResponseTest implements LeaderEndpoint {
                 .toList();
     }
 
-    @BeforeEach
-    void discardAResponse() {
+    private void discardAResponse(long highWatermark) {
         cluster.scriptedLeader = this;
         newLeaderEpoch(0);
         newLeaderEpoch(1);
@@ -79,7 +79,7 @@ class DiscardedResponseTest implements LeaderEndpoint {
         respond();
         newLeaderEpoch(0);
         assertThat(inFlight).hasSize(2);
-        respond(new PartitionData().setPartitionIndex(0).setHighWatermark(5));
+        respond(new PartitionData().setPartitionIndex(0).setHighWatermark(highWatermark));
     }
 
     @AfterEach
@@ -87,8 +87,11 @@ class DiscardedResponseTest implements LeaderEndpoint {
         cluster.close();
     }
 
-    @Test
-    void theNextRequestRepeatsThePositionOnce() {
+    /// Also for the follower's own high watermark: until it has the leader's, it does not know that it has caught up.
+    @ParameterizedTest
+    @ValueSource(longs = {0, 5})
+    void theNextRequestRepeatsThePositionOnce(long highWatermark) {
+        discardAResponse(highWatermark);
         respond();
         assertThat(partitionsOfLastRequest()).containsExactly(0);
 
@@ -98,6 +101,7 @@ class DiscardedResponseTest implements LeaderEndpoint {
 
     @Test
     void theRepeatDoesNotDiscardTheRecordsInFlight() {
+        discardAResponse(5);
         newLeaderEpoch(1);
         assertThat(partitionsOfLastRequest()).containsExactlyInAnyOrder(0, 1);
         var batch = new BatchBuilder().append(1, null, new byte[] {'a'}).build();
@@ -110,6 +114,7 @@ class DiscardedResponseTest implements LeaderEndpoint {
 
     @Test
     void aLogStartThatArrivesDuringADeletionIsNotDiscarded() {
+        discardAResponse(5);
         var batch = new BatchBuilder()
                 .append(1, null, new byte[] {'a'})
                 .append(1, null, new byte[] {'b'})
