@@ -185,7 +185,7 @@ final class LogContent {
         if (!viewKnown) {
             home.noteUnsaved();
         }
-        if (!viewKnown || loaded.segments().isEmpty()) {
+        if (!viewKnown || (home.hasDirectory() && loaded.segments().isEmpty())) {
             // A log without records is accepted even if its folder is gone.
             home.lookForDirectory();
         }

@@ -169,8 +169,8 @@ final class LogProducers {
             missedTransaction = true;
             LOG.warn(
                     "Repaired records belong to a transaction whose state is unknown. read_committed consumers wait"
-                            + " before them until the log is copied again from an in-sync replica, or this broker restarts"
-                            + " partition={} offset={}",
+                            + " before them until the log is copied again from an in-sync replica, or this broker"
+                            + " restarts partition={} offset={}",
                     home.topicPartition(),
                     states.missedFrom());
             noteTransactions(logStartOffset);

@@ -134,8 +134,7 @@ final class ReplicaFetcher {
         /// Of a response that was discarded. The leader sends it again only if the position is repeated.
         private long discardedHighWatermark = -1;
 
-        /// Whether a response of this leader has been applied. Until then the replica cannot tell that it has caught
-        /// up.
+        /// Until it has, the replica cannot tell that it has caught up.
         private boolean hasLeaderHighWatermark;
 
         Followed(Key key, Partition partition, FollowerTerm term) {
