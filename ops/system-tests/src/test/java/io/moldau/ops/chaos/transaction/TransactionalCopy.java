@@ -102,8 +102,13 @@ public final class TransactionalCopy implements Companion {
     @Override
     public Map<TopicPartition, Long> finish() throws Exception {
         var input = TopicContents.read(cluster.bootstrap(), of(from), "read_uncommitted");
+        System.out.println("copy: after the last fault, " + progress(input));
         for (var lane : lanes) {
-            cluster.await("everything to be copied by " + lane.transactionalId(), PATIENCE, () -> copied(lane, input));
+            Await.until(
+                    "everything to be copied by " + lane.transactionalId(),
+                    PATIENCE,
+                    () -> copied(lane, input),
+                    () -> progress(input) + "\n" + this + "\n" + cluster.words());
         }
         for (var lane : lanes) {
             for (var copier : lane.copiers()) {
@@ -127,6 +132,18 @@ public final class TransactionalCopy implements Companion {
         assertThat(written).as("read_uncommitted shows aborted records").isGreaterThan(committed);
         awaitNoTransactions();
         return output.ends();
+    }
+
+    /// Tells a backlog from a stall. It leaves out commits whose response was lost.
+    private List<String> progress(TopicContents input) {
+        return lanes.stream()
+                .map(lane -> lane.transactionalId() + " has committed "
+                        + lane.counts().recordCount() + " of "
+                        + lane.partitions().stream()
+                                .mapToLong(it ->
+                                        Objects.requireNonNull(input.ends().get(new TopicPartition(from, it))))
+                                .sum())
+                .toList();
     }
 
     private boolean copied(Lane lane, TopicContents input) throws Exception {
