@@ -10,6 +10,8 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Files;
 import java.util.Random;
 import java.util.UUID;
@@ -18,6 +20,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 
 /// Who may know whom inside the broker.
 @AnalyzeClasses(packages = "io.moldau.broker", importOptions = ImportOption.DoNotIncludeTests.class)
+@RunsIn(Part.CI)
 class BrokerArchitectureTest {
 
     @ArchTest

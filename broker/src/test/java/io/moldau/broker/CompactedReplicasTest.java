@@ -12,6 +12,8 @@ import io.moldau.log.dir.LogCleaner;
 import io.moldau.log.scrub.LogScrub;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -35,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Two replicas that compact at different times. Only the test's thread compacts.
+@RunsIn(Part.CI)
 class CompactedReplicasTest {
 
     private static final TopicPartition PARTITION = new TopicPartition("t", 0);
@@ -119,6 +122,7 @@ class CompactedReplicasTest {
     }
 
     @Test
+    @RunsIn(Part.VERIFY)
     void aReplicaThatWasOfflineGetsTheTombstonesThatExpiredMeanwhile() throws Exception {
         cluster.stop(FOLLOWER);
         produce("kept", null);

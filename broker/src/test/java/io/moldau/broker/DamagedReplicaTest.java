@@ -7,6 +7,8 @@ import io.moldau.common.TopicPartition;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.log.PartitionLog;
 import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -36,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A node that comes back with logs it cannot open: copied again where another replica is in sync, refused with a
 /// reason where none is.
+@RunsIn(Part.CI)
 class DamagedReplicaTest {
 
     private static final int PARTITIONS = 3;
@@ -96,6 +99,7 @@ class DamagedReplicaTest {
     }
 
     @Test
+    @RunsIn(Part.VERIFY)
     void aNewReplicaGetsPastABatchThatWasCorruptedAfterTheLeaderWroteIt() throws Exception {
         var partition = new TopicPartition("alone", 0);
         try (TestCluster cluster = TestCluster.combined(data, 3).start();

@@ -7,6 +7,8 @@ import io.moldau.broker.config.NodeConfig;
 import io.moldau.common.FaultHandler;
 import io.moldau.metadata.image.ControllerRegistration;
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -79,6 +81,7 @@ class JoiningTest {
     }
 
     @Test
+    @RunsIn(Part.CI)
     void nodesOutliveTheOnlyControllerThatTheirSettingsName() throws Exception {
         try (TestCluster cluster = first().start();
                 Admin admin = Admin.create(Map.of("bootstrap.servers", client(1) + "," + client(4)))) {

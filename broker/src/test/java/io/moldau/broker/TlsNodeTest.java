@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.tls.TestAuthority;
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.security.cert.Certificate;
@@ -181,6 +183,7 @@ class TlsNodeTest {
     }
 
     @Test
+    @RunsIn(Part.CI)
     void newFilesAndSettingsAreUsedWithoutARestart() throws Exception {
         try (TestNode node = node();
                 Admin admin = Admin.create(client(node))) {

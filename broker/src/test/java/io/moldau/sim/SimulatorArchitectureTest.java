@@ -3,9 +3,12 @@ package io.moldau.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import org.junit.jupiter.api.Test;
 
 /// The simulator tests the broker that a real node runs, not a copy of it.
+@RunsIn(Part.CI)
 class SimulatorArchitectureTest {
     @Test
     void theSimulatedNodeConstructsNoBrokerService() {

@@ -12,8 +12,11 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.moldau.common.time.Durations;
 import io.moldau.log.recovery.LogDigest;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 
 @AnalyzeClasses(packages = "io.moldau.log", importOptions = ImportOption.DoNotIncludeTests.class)
+@RunsIn(Part.CI)
 class ArchitectureTest {
 
     /// The log serves the broker, tools and tests alike, so it knows neither network nor cluster.

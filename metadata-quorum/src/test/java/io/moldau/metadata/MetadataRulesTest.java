@@ -12,9 +12,12 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 import io.moldau.common.disk.FileFormat;
 import io.moldau.common.disk.NewerFormatException;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 
 /// What may depend on what inside this module.
 @AnalyzeClasses(packages = "io.moldau.metadata", importOptions = DoNotIncludeTests.class)
+@RunsIn(Part.CI)
 class MetadataRulesTest {
 
     private static final String[] PURE = {

@@ -361,6 +361,7 @@ class TlsServerTest {
     /// New certificates are for new connections; who is connected notices nothing.
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @RunsIn(Part.CI)
     void aSwapDropsNobody(boolean openSsl) throws Exception {
         TlsContexts tls = tls(openSsl, NODE);
         InetSocketAddress address = listen(tls);

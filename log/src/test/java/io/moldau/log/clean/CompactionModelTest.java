@@ -10,6 +10,8 @@ import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.log.storage.SimulatedStorage.Unforced;
 import io.moldau.testing.MockTime;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import io.moldau.testing.Seeds;
 import io.moldau.testing.StagesFaults;
 import io.moldau.wire.record.BatchBuilder;
@@ -375,6 +377,7 @@ class CompactionModelTest {
 
     /// Every change of a file or a name during a compaction is the last one before a crash once.
     @Seeds(count = 2)
+    @RunsIn(Part.CI)
     void aCrashAtAnyStepLosesNothing(long seed) {
         // In the short form one seed takes the odd steps and the other the even ones.
         int stride = Boolean.getBoolean("moldau.long") ? 1 : 2;

@@ -24,6 +24,8 @@ import io.moldau.log.recovery.SkippedRangeFile;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.log.storage.StorageException;
 import io.moldau.testing.MockTime;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import io.moldau.testing.Seeds;
 import io.moldau.testing.StagesFaults;
 import io.moldau.wire.record.BatchBuilder;
@@ -398,6 +400,7 @@ class LogDirMovesTest {
 
     /// Every change of the disk during a move is once the last one before a crash.
     @Seeds(count = 3)
+    @RunsIn(Part.CI)
     void aCrashAnywhereLeavesOneLogWithEverything(long seed) throws Exception {
         for (var crash : Crash.values()) {
             int points = 0;

@@ -9,6 +9,8 @@ import io.moldau.log.piece.CorruptBatchException;
 import io.moldau.log.piece.SegmentPiece;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.MockTime;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import io.moldau.testing.StagesFaults;
 import io.moldau.wire.record.BatchBuilder;
 import io.moldau.wire.record.RecordBatch;
@@ -26,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// One bit flips in a header just below the recovery point, and the process is killed.
 @StagesFaults
+@RunsIn(Part.CI)
 class CorruptFlushedBatchTest {
 
     private static final Path DIRECTORY = Path.of("/data");

@@ -13,6 +13,8 @@ import io.moldau.log.producer.CompletedTransaction;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.log.storage.SimulatedStorage.Unforced;
 import io.moldau.testing.MockTime;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import io.moldau.testing.Seeds;
 import io.moldau.testing.StagesFaults;
 import io.moldau.wire.record.ControlRecord;
@@ -127,6 +129,7 @@ class TransactionIndexRebuildTest {
     }
 
     @Test
+    @RunsIn(Part.CI)
     void noCorruptByteChangesTheStateOfTransactions() throws Exception {
         var intact = killedWithTransactions();
         var expected = new LogFixture(intact.storage(), DIRECTORY, time).log().activeProducers();

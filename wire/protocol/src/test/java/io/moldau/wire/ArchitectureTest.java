@@ -18,6 +18,8 @@ import io.moldau.common.acl.HostPattern;
 import io.moldau.common.disk.DurableDirectories;
 import io.moldau.common.time.SystemTime;
 import io.moldau.common.time.TimerThread;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import io.moldau.wire.protocol.FileRecords;
 import java.io.File;
 import java.io.FileInputStream;
@@ -31,6 +33,7 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /// Which way dependencies point in this module, and what its pure packages may not touch.
 @AnalyzeClasses(packages = "io.moldau", importOptions = ImportOption.DoNotIncludeTests.class)
+@RunsIn(Part.CI)
 class ArchitectureTest {
 
     private static final String COMMON = "io.moldau.common..";

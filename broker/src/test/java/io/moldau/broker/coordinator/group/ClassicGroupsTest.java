@@ -8,6 +8,8 @@ import static io.moldau.broker.coordinator.group.GroupHarness.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.common.Errors;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import io.moldau.wire.message.JoinGroupResponseData;
 import io.moldau.wire.message.LeaveGroupRequestData.MemberIdentity;
 import io.moldau.wire.message.SyncGroupRequestData;
@@ -406,6 +408,7 @@ class ClassicGroupsTest {
     }
 
     @Test
+    @RunsIn(Part.CI)
     void handedOutIdsAreBounded() {
         var config = GroupCoordinatorConfig.DEFAULTS;
         for (int i = 0; i < config.maxPendingMembers(); i++) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.common.MoldauVersion;
 import io.moldau.metadata.quorum.ratis.OperatedQuorum.Member;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Metadata files become corrupt while their voters run, and another node then needs their contents.
+@RunsIn(Part.CI)
 class CorruptLeaderFilesTest {
 
     private static final List<Integer> OTHERS = List.of(1, 2);

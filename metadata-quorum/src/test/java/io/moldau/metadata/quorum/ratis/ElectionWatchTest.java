@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.common.FaultHandler;
 import io.moldau.metadata.quorum.ratis.OperatedQuorum.Member;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,6 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@RunsIn(Part.CI)
 class ElectionWatchTest {
 
     @TempDir

@@ -10,6 +10,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.metadata.quorum.admission.OperatorOrder;
 import io.moldau.metadata.quorum.ratis.OperatedQuorum.Member;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Voters whose disks hang, are replaced or are restored from copies.
+@RunsIn(Part.CI)
 class LostDisksTest {
 
     private OperatedQuorum quorum;
@@ -63,6 +66,7 @@ class LostDisksTest {
     }
 
     @Test
+    @RunsIn(Part.VERIFY)
     void anEmptyVoterDoesNotHelpAStaleOneWin() throws Exception {
         quorum.stop(List.of(3));
         quorum.write("young");

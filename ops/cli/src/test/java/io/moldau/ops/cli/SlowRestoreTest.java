@@ -10,6 +10,8 @@ import io.moldau.common.time.SystemTime;
 import io.moldau.common.time.Time;
 import io.moldau.testing.Await;
 import io.moldau.testing.FreePorts;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -21,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A broker sees the metadata of a restore before it has created the replicas for it.
+@RunsIn(Part.CI)
 class SlowRestoreTest {
 
     /// Longer than the interval at which a broker looks for work of a restore.

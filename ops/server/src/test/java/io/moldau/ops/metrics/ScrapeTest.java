@@ -8,6 +8,8 @@ import io.moldau.broker.config.NodeConfig;
 import io.moldau.common.FaultHandler;
 import io.moldau.ops.AdministeredNode;
 import io.moldau.ops.metrics.MetricDefinition.Kind;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -136,6 +138,7 @@ class ScrapeTest {
     }
 
     @Test
+    @RunsIn(Part.CI)
     void whatIsTurnedOffIsNotTold() throws Exception {
         try (var node = node(
                 "moldau.metrics.max.partitions", "0",

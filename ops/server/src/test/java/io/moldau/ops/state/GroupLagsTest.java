@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.NodeView;
 import io.moldau.broker.TestNode;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,6 +45,7 @@ class GroupLagsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"none", "zstd"})
+    @RunsIn(Part.CI)
     void agreeWithReadingEverythingWhileRecordsCome(String compression) throws Exception {
         try (var node = TestNode.start(folder, "log.segment.bytes", "1048576", "log.index.interval.bytes", "500");
                 var admin = Admin.create(Map.of("bootstrap.servers", node.bootstrapServers()));

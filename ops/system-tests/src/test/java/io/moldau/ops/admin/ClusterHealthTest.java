@@ -6,6 +6,8 @@ import io.moldau.ops.metrics.Scrape;
 import io.moldau.ops.node.ThreeNodes;
 import io.moldau.testing.Await;
 import io.moldau.testing.Condition;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -102,6 +104,7 @@ class ClusterHealthTest {
     }
 
     @Test
+    @RunsIn(Part.CI)
     void theCoordinatorTellsTheLagOfPartitionsThatOthersHold() throws Exception {
         try (var admin = Admin.create(Map.of("bootstrap.servers", nodes.bootstrap()));
                 var producer = new KafkaProducer<>(

@@ -8,6 +8,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.moldau.broker.TestNode;
 import io.moldau.ops.cli.Tool;
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -28,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the commands with `--json` against one node, and compares the fields that they print with the released ones.
+@RunsIn(Part.CI)
 class CommandJsonTest {
 
     private final Set<String> fields = new HashSet<>();

@@ -18,6 +18,8 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.Random;
@@ -31,6 +33,7 @@ import java.util.random.RandomGenerator;
 @AnalyzeClasses(
         packages = "io.moldau",
         importOptions = {DoNotIncludeTests.class, ModuleRulesTest.NoTestJars.class})
+@RunsIn(Part.CI)
 class ModuleRulesTest {
 
     /// Nor the tests of other modules, which come here in jars.
