@@ -3,8 +3,6 @@ package io.moldau.metadata.quorum.ratis;
 import io.moldau.common.FaultHandler;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.regex.Pattern;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
@@ -14,8 +12,6 @@ final class ElectionWatch {
 
     /// Until then another voter's election can make it a follower again.
     private static final int MAX_TICKS = 5;
-
-    private static final Pattern ELECTION_THREAD = Pattern.compile(".*-LeaderElection\\d+");
 
     private final FaultHandler faults;
     private final Path directory;
@@ -30,7 +26,7 @@ final class ElectionWatch {
         boolean stuck = own != null
                 && own.getInfo().isAlive()
                 && own.getInfo().isCandidate()
-                && !hasElectionThread(own.getThreadGroup());
+                && !RatisThreads.isElectionRunning(own.getThreadGroup());
         ticks = stuck ? ticks + 1 : 0;
         if (ticks == MAX_TICKS) {
             faults.handle(
@@ -38,11 +34,5 @@ final class ElectionWatch {
                     new IOException("this controller's election failed with the error logged before. Check the disk of "
                             + directory + ", and start the controller again"));
         }
-    }
-
-    private static boolean hasElectionThread(ThreadGroup group) {
-        var threads = new Thread[2 * group.activeCount() + 16];
-        return Arrays.stream(threads, 0, group.enumerate(threads))
-                .anyMatch(thread -> ELECTION_THREAD.matcher(thread.getName()).matches());
     }
 }

@@ -2,9 +2,11 @@ package io.moldau.metadata.quorum.ratis;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.regex.Pattern;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -17,6 +19,7 @@ final class RatisThreads {
 
     private static final String LOG_WRITER = "SegmentedRaftLogWorker";
     private static final String CACHE_EVICTION = "-cacheEviction";
+    private static final Pattern ELECTION = Pattern.compile(".*-LeaderElection\\d+");
     private static final Duration EVICTION_TIMEOUT = Duration.ofSeconds(10);
 
     private final int nodeId;
@@ -29,6 +32,12 @@ final class RatisThreads {
 
     ThreadGroup group() {
         return threads;
+    }
+
+    static boolean isElectionRunning(ThreadGroup server) {
+        var running = new Thread[2 * server.activeCount() + 16];
+        return Arrays.stream(running, 0, server.enumerate(running))
+                .anyMatch(thread -> ELECTION.matcher(thread.getName()).matches());
     }
 
     interface Start {
