@@ -12,6 +12,7 @@ import io.moldau.ops.node.Ran;
 import io.moldau.testing.Await;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
+import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.URI;
@@ -101,6 +102,22 @@ class MishapsBackupIT {
 
         // No other replica exists, so the leader ends up refusing the batch.
         assertThat(cluster("create").output()).contains("large-0", "at offset 3", "CORRUPT_MESSAGE");
+    }
+
+    @Test
+    @RunsIn(Part.BACKUP)
+    void aCorruptLeaderEpochIsNotCopied() throws Exception {
+        for (int i = 1; i <= 4; i++) {
+            produce("large", LARGE + i);
+        }
+        try (var file = new RandomAccessFile(segment("original", "large").toFile(), "rw")) {
+            file.seek(RecordBatch.LENGTH_OFFSET);
+            long second = RecordBatch.LOG_OVERHEAD + file.readInt();
+            file.seek(second + RecordBatch.PARTITION_LEADER_EPOCH_OFFSET);
+            file.writeInt(256);
+        }
+
+        assertThat(cluster("create").output()).contains("large-0", "at offset 1", "CORRUPT_MESSAGE");
     }
 
     @Test
