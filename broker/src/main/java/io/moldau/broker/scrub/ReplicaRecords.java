@@ -124,6 +124,13 @@ public final class ReplicaRecords implements SoundRecords {
             throw new ApiException(
                     Errors.KAFKA_STORAGE_ERROR, "a repair could bring deleted keys back, so the log is copied again");
         }
+        for (int broker : partition.replicas()) {
+            if (broker != localId && now.cluster().broker(broker) instanceof BrokerRegistration it && it.fenced()) {
+                throw new ApiException(
+                        Errors.KAFKA_STORAGE_ERROR,
+                        "broker " + broker + " may have them and is offline. Start it, or reassign its replica");
+            }
+        }
         return null;
     }
 

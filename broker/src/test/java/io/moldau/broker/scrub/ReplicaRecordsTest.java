@@ -83,9 +83,23 @@ class ReplicaRecordsTest {
 
     @Test
     void aBrokerThatIsStartingDoesNotConcludeThatNoReplicaHasTheRecords() {
-        metadata.broker(1, true, "PLAINTEXT").broker(2, true, "PLAINTEXT").publish();
+        metadata.broker(1, true, "PLAINTEXT")
+                .partition("t", 0, 1, List.of(1, 2), List.of(1))
+                .publish();
 
         assertThatThrownBy(() -> fetch(Errors.NONE, 5)).hasMessageContaining("has not joined the cluster");
+    }
+
+    @Test
+    void aReplicaThatIsOfflineMayHaveTheRecordsUntilItIsReassigned() {
+        metadata.broker(2, true, "PLAINTEXT")
+                .partition("t", 0, 1, List.of(1, 2), List.of(1))
+                .publish();
+
+        assertThatThrownBy(() -> fetch(Errors.NONE, 5)).hasMessageContaining("broker 2 may have them and is offline");
+
+        metadata.partition("t", 0, 1, List.of(1), List.of(1)).publish();
+        assertThat(fetch(Errors.NONE, 5)).isNull();
     }
 
     private @Nullable ByteBuffer fetch(Errors error, long point) {

@@ -81,8 +81,8 @@ public final class ReplicaExplanation {
                         .because(causes)
                 : Finding.warning(
                                 text,
-                                "It is repaired automatically from another replica. Check the disk: corruption tends to"
-                                        + " recur.")
+                                "It is repaired automatically from another replica. If one is offline, start it or"
+                                        + " reassign it. Check the disk: corruption tends to recur.")
                         .because(causes);
     }
 
