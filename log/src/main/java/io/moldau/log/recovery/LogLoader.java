@@ -8,6 +8,7 @@ import io.moldau.log.segment.BatchHeader;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.storage.CorruptLogException;
+import io.moldau.log.storage.DiskException;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
@@ -197,6 +198,7 @@ public final class LogLoader {
         int ledEpoch = EpochRecovery.ledEpoch(
                 epochsInFile.orElse(LeaderEpochHistory.EMPTY), epochs, logStartOffset, endOffset);
         var producers = walk.producers.finish(endOffset);
+        saveSkippedRange(producers);
         long newestSnapshot = snapshots.isEmpty() ? -1 : snapshots.last();
         return new LoadedLog(
                 List.copyOf(segments),
@@ -209,6 +211,20 @@ public final class LogLoader {
                 newestSnapshot,
                 bytesScanned,
                 bytesCut);
+    }
+
+    /// Before any append: the abort of a skipped transaction is not indexed, and only this file has a later start
+    /// rebuild the index.
+    private void saveSkippedRange(ProducerStates producers) throws IOException {
+        try {
+            SkippedRangeFile.save(storage, directory, producers);
+        } catch (IOException e) {
+            if (!DiskException.isFull(e)) {
+                throw e;
+            }
+            // The log must open, so that retention can free space. The next snapshot or repair writes the file.
+            LOG.warn("A skipped range was not stored directory={} reason={}", directory, e.getMessage());
+        }
     }
 
     /// The snapshots after such a transaction lack it, and so may the transaction indexes.
