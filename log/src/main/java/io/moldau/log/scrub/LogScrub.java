@@ -63,7 +63,7 @@ public final class LogScrub {
     private boolean scrub(ScrubbedLog log, SegmentSet view, LogSegment segment, int size, long endOffset)
             throws IOException {
         var check = new SegmentCheck(segment, new SegmentCheck.Bounds(size, endOffset, view.leaderEpochs()), buffer)
-                .treatingReadErrorsAsDamage();
+                .treatingReadErrorsAsCorruption();
         var indexes = segment.checkIndexes();
         var found = new ArrayList<Damage>();
         int regionStart = 0;

@@ -102,7 +102,7 @@ public final class Mending {
                         segment,
                         new SegmentCheck.Bounds(segment.sizeInBytes(), endOffset, view.leaderEpochs()),
                         checking)
-                .treatingReadErrorsAsDamage();
+                .treatingReadErrorsAsCorruption();
         int copyFrom = 0;
         while (true) {
             if (check.next()) {

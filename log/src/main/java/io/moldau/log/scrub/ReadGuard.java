@@ -45,7 +45,7 @@ public final class ReadGuard {
         var check = new SegmentCheck(segment, bounds, buffer);
         if (hasCorruptRecords(segment)) {
             // It reads ahead, perhaps into a bad sector that the scrub has found.
-            check.treatingReadErrorsAsDamage();
+            check.treatingReadErrorsAsCorruption();
         }
         begin(check, segment, bounds, offset);
         var found = new ArrayList<Damage>();

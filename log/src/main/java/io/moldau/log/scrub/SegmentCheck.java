@@ -71,7 +71,7 @@ public final class SegmentCheck {
     private int otherEpochBefore = NONE;
     private @Nullable Damage damage;
     private LogSegment.@Nullable Entries entries;
-    private boolean readErrorsAreDamage;
+    private boolean readErrorsAreCorruption;
     private int failedReads;
     private @Nullable DiskException readError;
 
@@ -85,8 +85,8 @@ public final class SegmentCheck {
     }
 
     /// Treats a bad sector as corrupt records. Not for recovery, which would truncate them.
-    SegmentCheck treatingReadErrorsAsDamage() {
-        readErrorsAreDamage = true;
+    SegmentCheck treatingReadErrorsAsCorruption() {
+        readErrorsAreCorruption = true;
         return this;
     }
 
@@ -153,7 +153,7 @@ public final class SegmentCheck {
                 // one it is this; else it cannot be told.
                 suspects = behind.baseOffset == expectedOffset + current.lastOffsetDelta + 1 ? 1 : 2;
                 wrong = "offset " + current.baseOffset + " does not fit between the previous and the next batch";
-            } else if (current.baseOffset > expectedOffset && !isAsIndexed()) {
+            } else if (current.baseOffset > expectedOffset && contradictsIndex()) {
                 wrong = "offset " + current.baseOffset + ", and the offset index has another one for it";
             } else if (epochIsDamaged()) {
                 wrong = "leader epoch " + current.epoch + ", the log's history says "
@@ -227,6 +227,15 @@ public final class SegmentCheck {
         return null;
     }
 
+    private boolean contradictsIndex() throws IOException {
+        try {
+            return !isAsIndexed();
+        } catch (DiskException e) {
+            noteReadError(e);
+            return false;
+        }
+    }
+
     /// Whether the offset index, if it speaks of the batch, says that it ends there. Where Kafka wrote several batches
     /// at once, it may mean the last of them.
     private boolean isAsIndexed() throws IOException {
@@ -291,17 +300,26 @@ public final class SegmentCheck {
         if (found == null && suspects == 1) {
             found = afterFlippedLength(from, size - RecordBatch.LOG_OVERHEAD);
         }
-        var entry = segment.firstEntryBehind(from);
+        var entry = entryAfter(from);
         if (found == null && current.plausible) {
             found = afterCorruptBatches(from + size, entry == null ? bounds.size() : entry.position());
         }
         while (found == null && entry != null) {
             found = goesOnAt(entry.position());
-            entry = segment.firstEntryBehind(entry.position());
+            entry = entryAfter(entry.position());
         }
         return found == null
                 ? damage(from, bounds.size(), bounds.endOffset(), wrong)
                 : damage(from, found.position, found.baseOffset, wrong);
+    }
+
+    private LogSegment.@Nullable IndexEntry entryAfter(int position) throws IOException {
+        try {
+            return segment.firstEntryBehind(position);
+        } catch (DiskException e) {
+            noteReadError(e);
+            return null;
+        }
     }
 
     /// The nearest batch that follows if one bit of the length is wrong. Where sizes are equal, several can fit.
@@ -428,11 +446,15 @@ public final class SegmentCheck {
             segment.file().read(buffer, position);
             return true;
         } catch (DiskException e) {
-            if (!readErrorsAreDamage || e.isClosedFile()) {
-                throw e;
-            }
-            readError = e;
+            noteReadError(e);
             return false;
         }
+    }
+
+    private void noteReadError(DiskException e) throws DiskException {
+        if (!readErrorsAreCorruption || e.isClosedFile()) {
+            throw e;
+        }
+        readError = e;
     }
 }

@@ -306,7 +306,7 @@ public final class LogSegment {
     /// Opens the index files, so that who still reads this segment does not open those of another one under their
     /// names.
     public void holdIndexes() throws IOException {
-        indexes().hold();
+        indexer.holdIndexes();
     }
 
     /// Makes the indexes in the files complete. The last time entry says what the maximum is.

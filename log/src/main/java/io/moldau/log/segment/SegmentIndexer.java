@@ -147,6 +147,16 @@ final class SegmentIndexer {
         }
     }
 
+    void holdIndexes() throws IOException {
+        try {
+            ensureIndexes();
+        } catch (DiskException e) {
+            // A bad sector must not stop the repair that replaces this segment.
+            LOG.warn("The indexes of a segment that is replaced cannot be loaded: {}", e.getMessage());
+        }
+        indexes.hold();
+    }
+
     synchronized boolean loadIndexes(ByteBuffer scratch) throws IOException {
         if (indexesLoaded) {
             return false;

@@ -8,6 +8,7 @@ import io.moldau.common.Errors;
 import io.moldau.log.LogConfig;
 import io.moldau.log.LogFixture;
 import io.moldau.log.LogSlice;
+import io.moldau.log.PartitionLog;
 import io.moldau.log.ReadOutcome;
 import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.clean.CleaningPace;
@@ -22,8 +23,10 @@ import io.moldau.wire.record.RecordBatch;
 import io.moldau.wire.record.RecordBatches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -89,6 +92,65 @@ class MendingTest {
     }
 
     @Test
+    void aSegmentWithManyBadSectorsIsRepairedWhole() throws IOException {
+        var time = new MockTime();
+        var storage = new SimulatedStorage(time, new Random(1));
+        var fixture = new LogFixture(storage, DamagedLog.DIRECTORY, time);
+        var batches = appendBatches(fixture, 200);
+        var segment = DamagedLog.PARTITION.resolve("00000000000000000000.log");
+        long batchBytes = storage.size(segment) / batches.size();
+        for (int batch = 1; batch < batches.size(); batch += 2) {
+            storage.failReadsAt(segment, batch * batchBytes + batchBytes / 2);
+        }
+        var scrubber = fixture.dirs().scrubber();
+
+        assertThat(scrubber.scrubNext(pace, WEEK_MS)).isTrue();
+
+        assertThat(fixture.log().damages().getLast().toOffset()).isEqualTo(200_000);
+        assertThat(fixture.log().damages())
+                .as("the scrub gives up on the segment")
+                .hasSizeLessThan(100);
+        assertIsRepaired(fixture, batches);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"index, 0", "log, 0", "log, 8"})
+    void aBadSectorThatKeepsTheIndexesFromLoadingIsRepaired(String file, int ninths) throws IOException {
+        var time = new MockTime();
+        var storage = new SimulatedStorage(time, new Random(1));
+        var fixture = new LogFixture(storage, DamagedLog.DIRECTORY, time);
+        var batches = appendBatches(fixture, 9);
+        fixture.log().roll();
+        fixture.dirs().close();
+        fixture.reopen().open();
+        var path = DamagedLog.PARTITION.resolve("00000000000000000000." + file);
+        storage.failReadsAt(path, storage.size(path) / 9 * ninths);
+
+        assertThat(fixture.dirs().scrubber().scrubNext(pace, WEEK_MS)).isTrue();
+
+        assertThat(fixture.log().damages()).isNotEmpty();
+        assertIsRepaired(fixture, batches);
+    }
+
+    private static Map<Long, ByteBuffer> appendBatches(LogFixture fixture, int count) throws IOException {
+        var batches = new TreeMap<Long, ByteBuffer>();
+        for (long offset = 0; offset < count * 1_000L; offset += 1_000) {
+            fixture.append(fixture.batch(1_000));
+            batches.put(offset, LogFixture.bytes(fixture.log(), offset, offset + 1_000));
+        }
+        return batches;
+    }
+
+    private void assertIsRepaired(LogFixture fixture, Map<Long, ByteBuffer> batches) {
+        SoundRecords replica =
+                (_, offset, _) -> Objects.requireNonNull(batches.get(offset)).duplicate();
+        while (fixture.dirs().scrubber().mendNext(replica, pace)) {}
+        assertThat(fixture.log().damages()).isEmpty();
+        batches.forEach((offset, batch) -> assertThat(LogFixture.bytes(fixture.log(), offset, offset + 1_000))
+                .isEqualTo(batch));
+    }
+
+    @Test
     void aKnownBadSectorLeavesTheOtherRecordsReadable() throws IOException {
         var time = new MockTime();
         var storage = new SimulatedStorage(time, new Random(1));
@@ -119,15 +181,7 @@ class MendingTest {
         var fixture = new LogFixture(storage, DamagedLog.DIRECTORY, time);
         fixture.append(fixture.producerBatch(9, 0, 0, 1, transactional));
         var skipped = LogFixture.bytes(fixture.log(), 0, 1);
-        fixture.append(fixture.batch(1_000));
-        fixture.append(fixture.batch(1));
-        fixture.log().flush();
-        fixture.dirs().checkpoint();
-        fixture.append(fixture.batch(1));
-        storage.killProcess();
-        for (int i = RecordBatch.MAGIC_OFFSET; i < RecordBatch.HEADER_SIZE; i++) {
-            storage.flipBit(DamagedLog.PARTITION.resolve("00000000000000000000.log"), 8L * i + 6);
-        }
+        killAndCorruptTheFirstHeader(fixture, storage);
         var log = fixture.reopen();
         log.open();
         if (restarts) {
@@ -146,12 +200,7 @@ class MendingTest {
         long unstable = transactional ? 0 : Long.MAX_VALUE;
         assertThat(log.view().firstUnstableOffset()).isEqualTo(unstable);
         if (transactional) {
-            var marker = ControlRecord.endTransactionBatch(
-                    9, (short) 0, time.milliseconds(), new ControlRecord.EndTransaction(false, 1));
-            log.appendAsLeader(marker, LogFixture.EPOCH, AppendOrigin.COORDINATOR, time.milliseconds());
-            log.setHighWatermark(log.logEndOffset());
-            log.flush();
-            fixture.dirs().checkpoint();
+            abort(fixture, log, time);
         }
 
         if (restarts) {
@@ -168,6 +217,51 @@ class MendingTest {
                 .isFalse();
         assertThat(log.view().firstUnstableOffset()).isEqualTo(Long.MAX_VALUE);
         assertThat(log.abortedTransactions(0, Long.MAX_VALUE)).hasSize(transactional ? 1 : 0);
+    }
+
+    @Test
+    void theAbortOfASkippedTransactionIsIndexedAfterAKillAndARestoredFile() throws IOException {
+        var time = new MockTime();
+        var storage = new SimulatedStorage(time, new Random(1));
+        var fixture = new LogFixture(storage, DamagedLog.DIRECTORY, time);
+        fixture.append(fixture.producerBatch(9, 0, 0, 1, true));
+        killAndCorruptTheFirstHeader(fixture, storage);
+        var log = fixture.reopen();
+        log.open();
+        abort(fixture, log, time);
+
+        storage.killProcess();
+        flipTheFirstHeader(storage);
+        log = fixture.reopen();
+        log.open();
+
+        assertThat(log.abortedTransactions(0, Long.MAX_VALUE)).hasSize(1);
+    }
+
+    /// The batch lies below the recovery point, and no snapshot covers it.
+    private static void killAndCorruptTheFirstHeader(LogFixture fixture, SimulatedStorage storage) throws IOException {
+        fixture.append(fixture.batch(1_000));
+        fixture.append(fixture.batch(1));
+        fixture.log().flush();
+        fixture.dirs().checkpoint();
+        fixture.append(fixture.batch(1));
+        storage.killProcess();
+        flipTheFirstHeader(storage);
+    }
+
+    private static void flipTheFirstHeader(SimulatedStorage storage) throws IOException {
+        for (int i = RecordBatch.MAGIC_OFFSET; i < RecordBatch.HEADER_SIZE; i++) {
+            storage.flipBit(DamagedLog.PARTITION.resolve("00000000000000000000.log"), 8L * i + 6);
+        }
+    }
+
+    private static void abort(LogFixture fixture, PartitionLog log, MockTime time) throws IOException {
+        var marker = ControlRecord.endTransactionBatch(
+                9, (short) 0, time.milliseconds(), new ControlRecord.EndTransaction(false, 1));
+        log.appendAsLeader(marker, LogFixture.EPOCH, AppendOrigin.COORDINATOR, time.milliseconds());
+        log.setHighWatermark(log.logEndOffset());
+        log.flush();
+        fixture.dirs().checkpoint();
     }
 
     @Seeds(count = 30)
