@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
@@ -27,6 +28,7 @@ import org.opentest4j.TestAbortedException;
 public final class TransactionalCopy implements Companion {
 
     private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration MAX_STALL = Duration.ofSeconds(60);
 
     private final ClusterProcesses cluster;
     private final String from;
@@ -103,13 +105,13 @@ public final class TransactionalCopy implements Companion {
     public Map<TopicPartition, Long> finish() throws Exception {
         var input = TopicContents.read(cluster.bootstrap(), of(from), "read_uncommitted");
         System.out.println("copy: after the last fault, " + progress(input));
+        long start = System.nanoTime();
         for (var lane : lanes) {
-            Await.until(
-                    "everything to be copied by " + lane.transactionalId(),
-                    PATIENCE,
-                    () -> copied(lane, input),
-                    () -> progress(input) + "\n" + this + "\n" + cluster.words());
+            awaitCopied(lane, input);
         }
+        System.out.printf(
+                "copy: the backlog took %d s%n",
+                Duration.ofNanos(System.nanoTime() - start).toSeconds());
         for (var lane : lanes) {
             for (var copier : lane.copiers()) {
                 copier.finish();
@@ -146,7 +148,23 @@ public final class TransactionalCopy implements Companion {
                 .toList();
     }
 
-    private boolean copied(Lane lane, TopicContents input) throws Exception {
+    /// The backlog grows with the number of faults, so the limit is on the time without progress.
+    private void awaitCopied(Lane lane, TopicContents input) {
+        var backlog = new AtomicLong(Long.MAX_VALUE);
+        while (backlog.get() != 0) {
+            Await.until(
+                    lane.transactionalId() + " to copy more",
+                    MAX_STALL,
+                    () -> {
+                        long now = backlog(lane, input);
+                        return now < backlog.getAndAccumulate(now, Math::min);
+                    },
+                    () -> progress(input) + "\n" + this + "\n" + cluster.words());
+        }
+    }
+
+    /// The records after the group's committed offsets.
+    private long backlog(Lane lane, TopicContents input) throws Exception {
         var offsets = cluster.view()
                 .admin()
                 .listConsumerGroupOffsets(lane.group(), new ListConsumerGroupOffsetsOptions().requireStable(true))
@@ -154,12 +172,12 @@ public final class TransactionalCopy implements Companion {
                 .get();
         return lane.partitions().stream()
                 .map(it -> new TopicPartition(from, it))
-                .allMatch(it -> {
-                    var offset = offsets.get(it);
-                    return offset != null
-                            && offset.offset()
-                                    == Objects.requireNonNull(input.ends().get(it));
-                });
+                .mapToLong(it -> {
+                    var committed = offsets.get(it);
+                    long end = Objects.requireNonNull(input.ends().get(it));
+                    return Math.abs(end - (committed == null ? 0 : committed.offset()));
+                })
+                .sum();
     }
 
     /// The coordinators know of none that goes on.
