@@ -450,7 +450,7 @@ final class LogReader {
                         damage.what());
             } else {
                 LOG.warn(
-                        "An index or checkpoint file is corrupt and is rebuilt partition={} file={}",
+                        "An index or checkpoint file is corrupt or cannot be loaded, and is rebuilt partition={} file={}",
                         home.topicPartition(),
                         damage.what());
             }

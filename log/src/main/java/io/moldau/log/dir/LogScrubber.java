@@ -77,7 +77,11 @@ public final class LogScrubber {
             var retry = retries.get(partition);
             if ((retry == null || nowMs >= retry.atMs()) && dirs.cleaner().claim(partition)) {
                 try {
-                    mend(log, source, pace);
+                    // In turn, so that a segment that cannot be repaired does not block the others.
+                    var damages = log.damages();
+                    if (!damages.isEmpty()) {
+                        mend(log, damages.get(retry == null ? 0 : retry.failures() % damages.size()), source, pace);
+                    }
                 } finally {
                     dirs.cleaner().release(partition);
                 }
@@ -103,8 +107,7 @@ public final class LogScrubber {
         metrics.damages(places, hopeless);
     }
 
-    private void mend(PartitionLog log, SoundRecords source, CleaningPace pace) {
-        var damage = log.damages().getFirst();
+    private void mend(PartitionLog log, Damage damage, SoundRecords source, CleaningPace pace) {
         try {
             if (damage.segment() >= log.view().activeSegmentBaseOffset()) {
                 log.roll();
@@ -131,7 +134,11 @@ public final class LogScrubber {
                 }
                 case LATER -> later(log, "the log changed meanwhile");
             }
-        } catch (CorruptLogException | ApiException e) {
+        } catch (ApiException e) {
+            // A replica that may have the records could not be asked.
+            log.hopeless(damage, false);
+            later(log, String.valueOf(e.getMessage()));
+        } catch (CorruptLogException e) {
             later(log, String.valueOf(e.getMessage()));
         } catch (StorageException e) {
             later(log, "its log directory failed");
@@ -141,9 +148,9 @@ public final class LogScrubber {
     }
 
     /// The source may still have values that later records here have replaced. The next compaction must read those
-    /// keys again, or it would drop a tombstone and keep its value.
+    /// keys again, or it would drop a tombstone and keep its value. The repair of an index may fetch records too.
     private static void compactAgainFrom(PartitionLog log, SegmentSet seen, Damage damage) {
-        if (damage.ofRecords() && log.cleanedUpTo() > damage.segment()) {
+        if (log.cleanedUpTo() > damage.segment()) {
             log.cleaned(seen, damage.segment());
         }
     }

@@ -73,6 +73,7 @@ public final class SegmentCheck {
     private LogSegment.@Nullable Entries entries;
     private boolean readErrorsAreCorruption;
     private int failedReads;
+    private boolean indexUnreadable;
     private @Nullable DiskException readError;
 
     /// @param buffer scratch space, the larger the faster; at least a header long
@@ -229,9 +230,10 @@ public final class SegmentCheck {
 
     private boolean contradictsIndex() throws IOException {
         try {
-            return !isAsIndexed();
+            return !indexUnreadable && !isAsIndexed();
         } catch (DiskException e) {
             noteReadError(e);
+            indexUnreadable = true;
             return false;
         }
     }
@@ -315,9 +317,10 @@ public final class SegmentCheck {
 
     private LogSegment.@Nullable IndexEntry entryAfter(int position) throws IOException {
         try {
-            return segment.firstEntryBehind(position);
+            return indexUnreadable ? null : segment.firstEntryBehind(position);
         } catch (DiskException e) {
             noteReadError(e);
+            indexUnreadable = true;
             return null;
         }
     }

@@ -23,6 +23,7 @@ import io.moldau.wire.record.RecordBatch;
 import io.moldau.wire.record.RecordBatches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
@@ -130,6 +131,58 @@ class MendingTest {
 
         assertThat(fixture.log().damages()).isNotEmpty();
         assertIsRepaired(fixture, batches);
+    }
+
+    @Test
+    void recordsThatTheRepairOfAnIndexFetchesAreCompactedAgain() throws IOException {
+        var time = new MockTime();
+        var storage = new SimulatedStorage(time, new Random(1));
+        var fixture = new LogFixture(storage, DamagedLog.DIRECTORY, time);
+        var batches = appendBatches(fixture, 9);
+        fixture.log().roll();
+        fixture.dirs().close();
+        var log = fixture.reopen();
+        try (var view = Objects.requireNonNull(log.pinSegments())) {
+            log.cleaned(view, 9_000);
+        }
+        storage.failReadsAt(DamagedLog.PARTITION.resolve("00000000000000000000.log"), 0);
+        assertThat(fixture.dirs().scrubber().scrubNext(pace, WEEK_MS)).isTrue();
+        assertThat(log.damages()).singleElement().matches(it -> !it.ofRecords());
+        assertThat(log.cleanedUpTo()).isEqualTo(9_000);
+
+        assertIsRepaired(fixture, batches);
+
+        assertThat(log.cleanedUpTo()).isZero();
+    }
+
+    @Test
+    void aSegmentThatNoReplicaHasDoesNotBlockOtherRepairsOrStayWithoutACopy() throws IOException {
+        var time = new MockTime();
+        var storage = new SimulatedStorage(time, new Random(1));
+        var fixture = new LogFixture(storage, DamagedLog.DIRECTORY, time);
+        fixture.append(fixture.batch(1));
+        fixture.log().roll();
+        fixture.append(fixture.batch(1));
+        fixture.log().roll();
+        var second = LogFixture.bytes(fixture.log(), 1, 2);
+        for (String name : List.of("00000000000000000000.log", "00000000000000000001.log")) {
+            storage.flipBit(DamagedLog.PARTITION.resolve(name), 8L * RecordBatch.HEADER_SIZE);
+        }
+        var scrubber = fixture.dirs().scrubber();
+        assertThat(scrubber.scrubNext(pace, WEEK_MS)).isTrue();
+
+        for (int attempt = 0; attempt < 3; attempt++) {
+            assertThat(scrubber.mendNext((_, offset, _) -> offset == 0 ? null : second.duplicate(), pace))
+                    .isTrue();
+            time.advanceMillis(600_000);
+        }
+        assertThat(fixture.log().damages()).singleElement().matches(it -> it.fromOffset() == 0 && it.hopeless());
+
+        SoundRecords offline = (_, _, _) -> {
+            throw new ApiException(Errors.KAFKA_STORAGE_ERROR, "a replica is offline");
+        };
+        assertThat(scrubber.mendNext(offline, pace)).isTrue();
+        assertThat(fixture.log().damages()).singleElement().matches(it -> !it.hopeless());
     }
 
     private static Map<Long, ByteBuffer> appendBatches(LogFixture fixture, int count) throws IOException {
