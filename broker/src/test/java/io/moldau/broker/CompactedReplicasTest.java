@@ -211,7 +211,7 @@ class CompactedReplicasTest {
     void aRepairThatFailsLeavesTheCompactionPoint() throws Exception {
         assertThat(compact(LEADER)).isTrue();
         long point = log(LEADER).cleanedUpTo();
-        cluster.stop(FOLLOWER);
+        corruptLast(FOLLOWER, "first-value");
         corruptLast(LEADER, "first-value");
 
         assertThat(new LogScrub(CleaningPace.UNBOUNDED).scrub(log(LEADER))).isPositive();

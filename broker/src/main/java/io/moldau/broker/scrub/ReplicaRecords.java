@@ -21,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -37,6 +38,14 @@ public final class ReplicaRecords implements SoundRecords {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaRecords.class);
     private static final int MOST_BYTES = 1 << 20;
     private static final int THROTTLED_ATTEMPTS = 100;
+
+    /// These say nothing about the replica's records.
+    private static final Set<Errors> NO_RESPONSE = Set.of(
+            Errors.BROKER_NOT_AVAILABLE,
+            Errors.NETWORK_EXCEPTION,
+            Errors.REQUEST_TIMED_OUT,
+            Errors.THROTTLING_QUOTA_EXCEEDED,
+            Errors.UNKNOWN_SERVER_ERROR);
 
     /// A follower's high watermark trails the leader's by one fetch.
     private static final int WAIT_MS = 1_000;
@@ -85,7 +94,7 @@ public final class ReplicaRecords implements SoundRecords {
         brokers.addAll(partition.isr());
         // Without compaction no tombstone deletes a key, and a new replica could never show that it has compacted.
         PartitionLog local = log instanceof PartitionLog it && it.config().compact() ? it : null;
-        boolean unknown = false;
+        String unknown = null;
         boolean incompatible = false;
         for (int broker : brokers) {
             BrokerRegistration registration = now.cluster().broker(broker);
@@ -97,11 +106,15 @@ public final class ReplicaRecords implements SoundRecords {
                     ? compactionPoint(log.topicPartition(), broker, partition.leaderEpoch())
                     : OptionalLong.of(Long.MAX_VALUE);
             if (point.isEmpty()) {
-                unknown = true;
+                unknown = "a replica did not report its compaction point";
                 continue;
             }
             Batches batches = fetch(log, broker, offset, upTo);
-            if (batches == null) {
+            if (batches == null
+                    && lent != null
+                    && NO_RESPONSE.contains(lent.error().error())) {
+                unknown = "broker " + broker + " may have them and did not respond";
+            } else if (batches == null) {
                 LOG.info(
                         "A replica cannot supply records to repair a corrupt segment partition={} broker={} offset={}",
                         log.topicPartition(),
@@ -115,8 +128,8 @@ public final class ReplicaRecords implements SoundRecords {
             release();
         }
         // Not null in these cases, with which readers would be advised to skip records that exist.
-        if (unknown) {
-            throw new ApiException(Errors.KAFKA_STORAGE_ERROR, "a replica did not report its compaction point");
+        if (unknown != null) {
+            throw new ApiException(Errors.KAFKA_STORAGE_ERROR, unknown);
         }
         if (incompatible && local != null) {
             // Waiting for the other's compaction could deadlock: it may need a coordinator that needs this repair.
@@ -128,7 +141,8 @@ public final class ReplicaRecords implements SoundRecords {
             if (broker != localId && now.cluster().broker(broker) instanceof BrokerRegistration it && it.fenced()) {
                 throw new ApiException(
                         Errors.KAFKA_STORAGE_ERROR,
-                        "broker " + broker + " may have them and is offline. Start it, or reassign its replica");
+                        "broker " + broker
+                                + " may have them and is offline. Start it, or remove it from the partition's replicas");
             }
         }
         return null;

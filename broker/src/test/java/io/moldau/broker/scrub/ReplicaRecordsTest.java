@@ -22,6 +22,7 @@ import io.moldau.wire.message.ListOffsetsResponseData.ListOffsetsPartitionRespon
 import io.moldau.wire.message.ListOffsetsResponseData.ListOffsetsTopicResponse;
 import io.moldau.wire.protocol.HeapRecords;
 import io.moldau.wire.protocol.Message;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -100,6 +101,18 @@ class ReplicaRecordsTest {
 
         metadata.partition("t", 0, 1, List.of(1), List.of(1)).publish();
         assertThat(fetch(Errors.NONE, 5)).isNull();
+    }
+
+    @Test
+    void aReplicaThatDoesNotRespondMayHaveTheRecords() {
+        log.updateConfig(LogConfig.DEFAULTS);
+        var client = new PartitionClient(
+                (_, _, _, _) -> CompletableFuture.failedFuture(new IOException("connection reset")),
+                metadata.cache()::image,
+                1_000);
+
+        assertThatThrownBy(() -> new ReplicaRecords(1, client, metadata.cache()::image, 1_000).fetch(log, 0, 5))
+                .hasMessageContaining("broker 2 may have them and did not respond");
     }
 
     private @Nullable ByteBuffer fetch(Errors error, long point) {

@@ -82,7 +82,7 @@ public final class ReplicaExplanation {
                 : Finding.warning(
                                 text,
                                 "It is repaired automatically from another replica. If one is offline, start it or"
-                                        + " reassign it. Check the disk: corruption tends to recur.")
+                                        + " remove it from the replicas. Check the disk: corruption tends to recur.")
                         .because(causes);
     }
 
