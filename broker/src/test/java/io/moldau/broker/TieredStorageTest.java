@@ -3,11 +3,14 @@ package io.moldau.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.broker.api.data.BreakableStorage;
 import io.moldau.broker.component.tier.TierNames;
 import io.moldau.common.Uuid;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.log.PartitionLog;
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import io.moldau.wire.record.BatchBuilder;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -53,6 +56,7 @@ class TieredStorageTest {
     @TempDir
     Path directory;
 
+    private final BreakableStorage storage = new BreakableStorage();
     private TestCluster cluster;
     private Admin admin;
     private final List<String> all = new ArrayList<>();
@@ -61,7 +65,7 @@ class TieredStorageTest {
 
     private void start(int nodes, List<Integer> replicas) throws Exception {
         Files.createDirectories(store());
-        cluster = TestCluster.combined(directory, nodes);
+        cluster = TestCluster.combined(directory, nodes).storage(1, storage);
         for (int id = 1; id <= nodes; id++) {
             cluster.set(id, "remote.log.storage.system.enable", "true")
                     .set(id, "moldau.store.url", "file:" + store())
@@ -198,6 +202,19 @@ class TieredStorageTest {
             file.seek(125_000);
             file.writeLong(-1);
         }
+
+        write(5);
+
+        await("local deletion", () -> offset(OffsetSpec.earliestLocal()) > 30);
+        assertReplay();
+    }
+
+    @Test
+    @RunsIn(Part.CI)
+    void anUploadThatFindsABadSectorHasItRepaired() throws Exception {
+        start(3, List.of(1, 2));
+        write(1);
+        storage.failReadsAt(directory.resolve("node-1/orders-0/00000000000000000000.log"), 125_000);
 
         write(5);
 

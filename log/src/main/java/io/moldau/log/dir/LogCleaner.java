@@ -15,6 +15,7 @@ import io.moldau.log.clean.ExpiryGate;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.storage.CorruptLogException;
+import io.moldau.log.storage.DiskException;
 import io.moldau.log.storage.StorageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -379,7 +380,7 @@ public final class LogCleaner {
             // No file says where to look.
             LOG.error("Compaction failed with an internal error partition={}", log.topicPartition(), cause);
         }
-        if (cause instanceof CorruptLogException) {
+        if (cause instanceof CorruptLogException || (cause instanceof DiskException disk && !disk.outOfSpace())) {
             // The longer it waits for a repair, the further the other replicas' compaction gets ahead.
             dirs.scrubber().suspect(log.topicPartition());
         }

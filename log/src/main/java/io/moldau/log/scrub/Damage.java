@@ -1,5 +1,7 @@
 package io.moldau.log.scrub;
 
+import io.moldau.log.storage.DiskException;
+
 /// Bytes of a segment file that are not what was written, between the last sound batch before them and the first one
 /// behind.
 ///
@@ -24,6 +26,11 @@ public record Damage(
     /// Whether records are missing, and not only the way to them.
     public boolean ofRecords() {
         return toPosition > fromPosition;
+    }
+
+    /// A read error in a segment or its indexes. The repair finds out whether records are affected.
+    public static Damage ofReadError(long segment, DiskException cause) {
+        return ofIndex(segment, String.valueOf(cause.getMessage()));
     }
 
     public Damage withHopeless(boolean isHopeless) {

@@ -48,11 +48,8 @@ public final class LogScrub {
                     if (e.isClosedFile()) {
                         throw e;
                     }
-                    // Its indexes cannot be loaded. A repair builds new ones.
-                    log.damaged(
-                            view,
-                            segment,
-                            List.of(Damage.ofIndex(segment.baseOffset(), String.valueOf(e.getMessage()))));
+                    // Its indexes cannot be loaded, which also reads records.
+                    log.damaged(view, segment, List.of(Damage.ofReadError(segment.baseOffset(), e)));
                 }
                 bytes += size;
             }

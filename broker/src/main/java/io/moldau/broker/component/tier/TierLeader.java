@@ -12,7 +12,9 @@ import io.moldau.log.piece.PieceIndex;
 import io.moldau.log.piece.Pieces;
 import io.moldau.log.piece.SegmentPiece;
 import io.moldau.log.retention.RetentionPolicy;
+import io.moldau.log.scrub.Damage;
 import io.moldau.log.segment.SegmentSet;
+import io.moldau.log.storage.DiskException;
 import io.moldau.log.store.StoreException;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TierPointer;
@@ -164,6 +166,14 @@ final class TierLeader {
         }
     }
 
+    /// A repair verifies the whole segment, and tolerates the bad sector that would fail a read.
+    private void startRepair(SegmentSet log, int index, DiskException cause) {
+        var segment = log.segments().get(index);
+        if (!cause.isClosedFile()) {
+            partition.log().damaged(log, segment, List.of(Damage.ofReadError(segment.baseOffset(), cause)));
+        }
+    }
+
     private boolean advance(TierSettings settings, TierPointer tier, SegmentSet log, MetadataImage image, long nowMs)
             throws StoreException, IOException {
         long from = tier.hasRecords() ? tier.endOffset() : Math.max(tier.startOffset(), log.localLogStartOffset());
@@ -196,7 +206,12 @@ final class TierLeader {
             } catch (StoreException e) {
                 if (e.getCause() instanceof CorruptBatchException corrupt) {
                     startRepair(Math.max(from, corrupt.offset()));
+                } else if (e.getCause() instanceof DiskException unreadable) {
+                    startRepair(log, index, unreadable);
                 }
+                throw e;
+            } catch (DiskException e) {
+                startRepair(log, index, e);
                 throw e;
             }
             String name = freshName(tier, image);

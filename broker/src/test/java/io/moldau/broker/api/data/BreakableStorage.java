@@ -1,5 +1,6 @@
 package io.moldau.broker.api.data;
 
+import io.moldau.log.storage.DiskException;
 import io.moldau.log.storage.LogFile;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.NioLogStorage;
@@ -9,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -17,7 +19,13 @@ public final class BreakableStorage implements LogStorage {
 
     private final LogStorage disk = new NioLogStorage();
     private final Set<Path> broken = ConcurrentHashMap.newKeySet();
+    private final Map<Path, Long> badSectors = new ConcurrentHashMap<>();
     private volatile long left = -1;
+
+    /// Reads of that byte fail in the file that was opened under this name.
+    public void failReadsAt(Path file, long position) {
+        badSectors.put(file, position);
+    }
 
     void breakDown() {
         breakDown(Path.of("/"));
@@ -137,6 +145,10 @@ public final class BreakableStorage implements LogStorage {
 
         @Override
         public int read(ByteBuffer target, long position) throws IOException {
+            long bad = badSectors.getOrDefault(path(), -1L);
+            if (position <= bad && bad < position + target.remaining()) {
+                throw new DiskException(path(), "read", new IOException("Input/output error"));
+            }
             return file.read(target, position);
         }
 
