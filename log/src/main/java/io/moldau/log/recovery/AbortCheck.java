@@ -3,6 +3,7 @@ package io.moldau.log.recovery;
 import io.moldau.log.segment.FilePayload;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.TransactionIndex;
+import io.moldau.log.storage.DiskException;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -38,8 +39,7 @@ final class AbortCheck {
         for (int i = 0; i < segments.size(); i++) {
             LogSegment segment = segments.get(i);
             // An entry beyond the segment is from before a truncation.
-            if (!segment.transactionIndexIsSound(
-                    i + 1 < segments.size() ? segments.get(i + 1).baseOffset() : Long.MAX_VALUE)) {
+            if (!isIntact(segment, i + 1 < segments.size() ? segments.get(i + 1).baseOffset() : Long.MAX_VALUE)) {
                 LOG.warn(
                         "Corrupt transaction index, rebuilding it file={}",
                         segment.transactionIndex().path());
@@ -59,6 +59,16 @@ final class AbortCheck {
                     segments.getFirst().path().getParent());
         }
         return intact;
+    }
+
+    private static boolean isIntact(LogSegment segment, long endOffset) throws IOException {
+        try {
+            return segment.transactionIndexIsSound(endOffset);
+        } catch (DiskException e) {
+            // If the whole disk has failed, so will the rebuild's first write, before it discards anything.
+            LOG.warn("A transaction index cannot be read: {}", e.getMessage());
+            return false;
+        }
     }
 
     /// Those of the newest segments first. Batches at and after the sound offset may be torn.

@@ -7,6 +7,7 @@ import io.moldau.log.recovery.SegmentGaps;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.segment.SegmentedLog;
+import io.moldau.log.storage.DiskException;
 import io.moldau.wire.record.BatchBuilder;
 import io.moldau.wire.record.RecordBatch;
 import io.moldau.wire.record.RecordBatches;
@@ -76,14 +77,10 @@ public final class Mending {
         var mended = log.createCleaned(segment.baseOffset());
         boolean used = false;
         try {
+            // First, so that a retry that must fail here does not copy the records.
+            copyAborted(segment, mended);
             var outcome = write(view, segment, mended, endOffset);
             if (outcome == Outcome.MENDED) {
-                var aborted = segment.transactionIndex().cursor(Long.MIN_VALUE);
-                for (var entry = aborted.next(); entry != null; entry = aborted.next()) {
-                    mended.addAborted(
-                            new CompletedTransaction(entry.producerId(), entry.firstOffset(), entry.lastOffset(), true),
-                            entry.lastStableOffset());
-                }
                 mended.becomeInactive();
                 mended.force();
                 used = swap.replace(view, segment, mended, restored);
@@ -94,6 +91,22 @@ public final class Mending {
             if (!used) {
                 mended.discardCleaned();
             }
+        }
+    }
+
+    private static void copyAborted(LogSegment from, LogSegment to) throws IOException {
+        var aborted = from.transactionIndex().cursor(Long.MIN_VALUE);
+        try {
+            for (var entry = aborted.next(); entry != null; entry = aborted.next()) {
+                to.addAborted(
+                        new CompletedTransaction(entry.producerId(), entry.firstOffset(), entry.lastOffset(), true),
+                        entry.lastStableOffset());
+            }
+        } catch (DiskException e) {
+            if (e.isClosedFile() || !e.file().equals(from.transactionIndex().path())) {
+                throw e;
+            }
+            throw new IOException(e.getMessage() + ". Restart the node to have it rebuilt from the records", e);
         }
     }
 

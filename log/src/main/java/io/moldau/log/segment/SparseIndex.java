@@ -1,6 +1,7 @@
 package io.moldau.log.segment;
 
 import io.moldau.log.storage.CorruptLogException;
+import io.moldau.log.storage.DiskException;
 import io.moldau.log.storage.LogFile;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.OutOfDescriptorsException;
@@ -90,7 +91,14 @@ final class SparseIndex {
         if (!storage.exists(path)) {
             return false;
         }
-        var content = ByteBuffer.wrap(storage.readAll(path));
+        ByteBuffer content;
+        try {
+            content = ByteBuffer.wrap(storage.readAll(path));
+        } catch (DiskException e) {
+            // If the whole disk has failed, so will the rebuild.
+            LOG.warn("An index cannot be read, and is treated as corrupt: {}", e.getMessage());
+            return false;
+        }
         int size = content.remaining() / entryBytes;
         if (content.remaining() % entryBytes != 0) {
             return false;

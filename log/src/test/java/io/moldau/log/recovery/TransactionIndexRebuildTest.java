@@ -88,6 +88,27 @@ class TransactionIndexRebuildTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"txnindex", "index", "timeindex"})
+    void aStartRebuildsAnIndexWithABadSector(String kind) throws Exception {
+        var storage = new SimulatedStorage(time, new Random(1));
+        var fixture = new LogFixture(storage, DIRECTORY, time);
+        appendAborted(fixture);
+        fixture.append(fixture.batch(1_000));
+        fixture.append(fixture.batch(1));
+        fixture.dirs().close();
+        Path index = FOLDER.resolve("00000000000000000000." + kind);
+        byte[] intact = storage.readAll(index);
+        assertThat(intact).isNotEmpty();
+        storage.failReadsAt(index, 0);
+
+        var log = fixture.reopen();
+        log.open();
+
+        assertThat(log.abortedTransactions(0, Long.MAX_VALUE)).hasSize(1);
+        assertThat(storage.readAll(index)).isEqualTo(intact);
+    }
+
     @Test
     void anOpenTransactionAfterADeletedCorruptHeaderStaysOpen() throws Exception {
         var storage = new SimulatedStorage(time, new Random(1));

@@ -115,8 +115,8 @@ class MendingTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"index, 0", "log, 0", "log, 8"})
-    void aBadSectorThatKeepsTheIndexesFromLoadingIsRepaired(String file, int ninths) throws IOException {
+    @CsvSource({"index, 0, true", "log, 0, false", "log, 8, false"})
+    void aBadSectorThatMakesTheIndexesUnusableIsRepaired(String file, int ninths, boolean loaded) throws IOException {
         var time = new MockTime();
         var storage = new SimulatedStorage(time, new Random(1));
         var fixture = new LogFixture(storage, DamagedLog.DIRECTORY, time);
@@ -124,6 +124,9 @@ class MendingTest {
         fixture.log().roll();
         fixture.dirs().close();
         fixture.reopen().open();
+        if (loaded) {
+            assertThat(LogFixture.batches(fixture.log())).hasSize(9);
+        }
         var path = DamagedLog.PARTITION.resolve("00000000000000000000." + file);
         storage.failReadsAt(path, storage.size(path) / 9 * ninths);
 

@@ -417,6 +417,9 @@ public final class SimulatedStorage implements LogStorage {
     @Override
     public synchronized byte[] readAll(Path path) throws IOException {
         var file = file(path);
+        if (file.badByte >= 0 && file.badByte < file.size) {
+            throw new DiskException(path, "read", new IOException("Input/output error"));
+        }
         return Arrays.copyOf(file.bytes, file.size);
     }
 
@@ -541,6 +544,10 @@ public final class SimulatedStorage implements LogStorage {
                 if (size < node.size) {
                     step();
                     change(new Change((int) size, null));
+                    if (size == 0) {
+                        // The file system frees its blocks.
+                        node.badByte = -1;
+                    }
                 }
             }
         }
