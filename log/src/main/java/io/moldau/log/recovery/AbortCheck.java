@@ -61,14 +61,17 @@ final class AbortCheck {
         return intact;
     }
 
+    /// Reads twice before it gives a file up: a rebuild reads all records, and fails at any bad sector among them.
     private static boolean isIntact(LogSegment segment, long endOffset) throws IOException {
-        try {
-            return segment.transactionIndexIsSound(endOffset);
-        } catch (DiskException e) {
-            // If the whole disk has failed, so will the rebuild's first write, before it discards anything.
-            LOG.warn("A transaction index cannot be read: {}", e.getMessage());
-            return false;
+        for (int attempt = 0; attempt < 2; attempt++) {
+            try {
+                return segment.transactionIndexIsSound(endOffset);
+            } catch (DiskException e) {
+                LOG.warn("A transaction index cannot be read: {}", e.getMessage());
+            }
         }
+        // If the whole disk has failed, so will the rebuild's first write, before it discards anything.
+        return false;
     }
 
     /// Those of the newest segments first. Batches at and after the sound offset may be torn.

@@ -139,7 +139,12 @@ final class SparseIndex {
     @Nullable
     Entry peekLast() throws IOException {
         int n = peekCount();
-        return n <= 0 ? null : entryAt(Entries.inFile(n), n - 1);
+        try {
+            return n <= 0 ? null : entryAt(Entries.inFile(n), n - 1);
+        } catch (DiskException e) {
+            LOG.warn("An index cannot be read, and is treated as corrupt: {}", e.getMessage());
+            return null;
+        }
     }
 
     /// The last entry in the file whose key is at most `key`, without loading the rest. To be
@@ -147,7 +152,12 @@ final class SparseIndex {
     @Nullable
     Entry peekFloor(long key) throws IOException {
         int n = peekCount();
-        return n <= 0 ? null : floorEntry(Entries.inFile(n), n, key);
+        try {
+            return n <= 0 ? null : floorEntry(Entries.inFile(n), n, key);
+        } catch (DiskException e) {
+            LOG.warn("An index cannot be read, and is treated as corrupt: {}", e.getMessage());
+            return null;
+        }
     }
 
     /// Forgets every entry; the file is emptied by the next [#write].

@@ -10,6 +10,7 @@ import io.moldau.log.LogFixture;
 import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.producer.ActiveProducer;
 import io.moldau.log.producer.CompletedTransaction;
+import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.log.storage.SimulatedStorage.Unforced;
 import io.moldau.testing.MockTime;
@@ -107,6 +108,35 @@ class TransactionIndexRebuildTest {
 
         assertThat(log.abortedTransactions(0, Long.MAX_VALUE)).hasSize(1);
         assertThat(storage.readAll(index)).isEqualTo(intact);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"index", "timeindex", "snapshot"})
+    void aBadSectorBesideAClosedSegmentFailsNeitherRetentionNorAnUpload(String kind) throws Exception {
+        var storage = new SimulatedStorage(time, new Random(1));
+        var fixture = new LogFixture(storage, DIRECTORY, time);
+        appendAborted(fixture);
+        fixture.append(fixture.batch(1_000));
+        fixture.append(fixture.batch(1));
+        fixture.log().roll();
+        fixture.append(fixture.batch(1));
+        long newest;
+        try (var view = Objects.requireNonNull(fixture.log().pinSegments())) {
+            newest = view.segments().getFirst().maxTimestamp();
+        }
+        fixture.dirs().close();
+        Path file = FOLDER.resolve(SegmentFiles.name(kind.equals("snapshot") ? 1_003 : 0, "." + kind));
+        boolean afterOpening = kind.equals("snapshot");
+        var log = fixture.reopen();
+        if (afterOpening) {
+            log.open();
+        }
+        storage.failReadsAt(file, storage.size(file) - 1);
+
+        try (var view = Objects.requireNonNull(log.pinSegments())) {
+            assertThat(view.segments().getFirst().peekMaxTimestamp()).isEqualTo(newest);
+            assertThat(view.producerSnapshotBefore(1) == null).isEqualTo(afterOpening);
+        }
     }
 
     @Test

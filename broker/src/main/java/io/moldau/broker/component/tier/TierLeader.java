@@ -169,7 +169,7 @@ final class TierLeader {
     /// A repair verifies the whole segment, and tolerates the bad sector that would fail a read.
     private void startRepair(SegmentSet log, int index, DiskException cause) {
         var segment = log.segments().get(index);
-        if (!cause.isClosedFile()) {
+        if (!cause.isClosedFile() && cause.file().equals(segment.file().path())) {
             partition.log().damaged(log, segment, List.of(Damage.ofReadError(segment.baseOffset(), cause)));
         }
     }
