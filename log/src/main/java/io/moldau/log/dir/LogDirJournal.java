@@ -20,6 +20,7 @@ import io.moldau.common.disk.FileFormat;
 import io.moldau.log.LogSummary;
 import io.moldau.log.LogView;
 import io.moldau.log.recovery.CleanShutdownMarker;
+import io.moldau.log.storage.DiskException;
 import io.moldau.log.storage.LogFile;
 import io.moldau.log.storage.LogStorage;
 import java.io.ByteArrayOutputStream;
@@ -288,11 +289,11 @@ final class LogDirJournal {
         if (log == null) {
             return 0;
         }
-        log.logStartOffset = offset;
         appendTwice(frame(LOG_START, out -> {
             JournalFrames.write(out, partition);
             out.writeLong(offset);
         }));
+        log.logStartOffset = offset;
         return notes;
     }
 
@@ -408,8 +409,19 @@ final class LogDirJournal {
 
     /// For notes of which nothing else remains: one of the two survives any damage in one place.
     private void appendTwice(byte[] frame) throws IOException {
-        append(frame);
-        append(frame);
+        writeDeferred();
+        long before = journalSize;
+        try {
+            write(frame);
+            write(frame);
+        } catch (IOException e) {
+            // The caller changes nothing after a full disk, so a start must not find the first copy.
+            if (DiskException.isFull(e) && journal instanceof LogFile open) {
+                open.truncate(before);
+                journalSize = before;
+            }
+            throw e;
+        }
     }
 
     private void append(byte[] frame) throws IOException {

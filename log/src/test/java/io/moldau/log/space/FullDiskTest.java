@@ -1,6 +1,7 @@
 package io.moldau.log.space;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
@@ -195,6 +196,28 @@ class FullDiskTest {
     @Seeds(count = 150)
     void nothingAcknowledgedIsLostAndNothingGoesOffline(long seed) {
         new History(seed).run();
+    }
+
+    /// Seed 57: the journal kept one copy of the lower start, and a kill left a log that seemed to lack a segment.
+    @Test
+    void aTruncationBelowTheLogStartThatFillsTheDiskAtAnyByteLeavesALogThatOpens() {
+        boolean truncated = false;
+        for (int free = 0; !truncated; free++) {
+            var storage = new SimulatedStorage(time, new Random(1));
+            var fixture = new LogFixture(storage, DIRECTORY, time);
+            storage.capacity(100_000);
+            fixture.log().truncateFullyAndStartAt(4);
+            storage.capacity(storage.totalBytes(DIRECTORY) - storage.usableBytes(DIRECTORY) + free);
+            fixture.log().space().look(MARKS, 0);
+
+            truncated = catchThrowable(() -> fixture.log().truncateTo(3)) == null;
+
+            storage.capacity(Long.MAX_VALUE);
+            storage.killProcess();
+            var log = fixture.reopen();
+            log.open();
+            assertThat(log.logStartOffset()).as("%d bytes free", free).isEqualTo(truncated ? 3 : 4);
+        }
     }
 
     private final class History {
