@@ -13,6 +13,7 @@ import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.storage.CorruptLogException;
+import io.moldau.log.storage.DerivedFiles;
 import io.moldau.log.storage.DiskException;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.StorageException;
@@ -179,7 +180,7 @@ public final class FutureLog {
             }
             return done;
         } catch (IOException e) {
-            throw log.failed(e);
+            throw log.readFailed(e);
         }
     }
 
@@ -495,7 +496,7 @@ public final class FutureLog {
             durableUpTo = end;
             prepared = true;
         } catch (IOException e) {
-            throw log.failed(e);
+            throw log.readFailed(e);
         }
     }
 
@@ -519,7 +520,7 @@ public final class FutureLog {
         }
         var path = SegmentFiles.path(log.directory(), offset, SegmentFiles.PRODUCER_SNAPSHOT);
         if (!snapshots.contains(offset) && storage.exists(path)) {
-            writeSnapshot(offset, storage.readAll(path));
+            writeSnapshot(offset, DerivedFiles.readAll(storage, path));
         }
     }
 

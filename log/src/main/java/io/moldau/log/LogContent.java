@@ -210,18 +210,7 @@ final class LogContent {
             throw new CorruptLogException(refused);
         }
         try {
-            return new LogLoader(
-                            environment.storage(),
-                            home.directory(),
-                            home.topicId(),
-                            partition().partition(),
-                            opening,
-                            settings.config().indexIntervalBytes(),
-                            environment.producerIdExpirationMs().getAsInt(),
-                            environment.time().milliseconds())
-                    .within(environment.producerMemory())
-                    .findingBatchesWith(SegmentCheck::find)
-                    .load();
+            return loadUnlessUnreadable();
         } catch (CorruptLogException e) {
             LOG.error("A log is offline until the next start partition={} reason={}", partition(), e.getMessage());
             refusedWithKnownEnd = viewKnown && hasNoRecordsAfterItsEnd();
@@ -229,6 +218,38 @@ final class LogContent {
             environment.watchList().add(partition());
             throw e;
         }
+    }
+
+    /// A bad sector refuses this log alone. A single read error may be transient, so the log is loaded once more.
+    private LoadedLog loadUnlessUnreadable() throws IOException {
+        for (boolean again = false; ; again = true) {
+            try {
+                return loadFiles();
+            } catch (DiskException e) {
+                if (!home.isBadSector(e)) {
+                    throw e;
+                }
+                if (again) {
+                    throw new CorruptLogException(e.getMessage() + ". " + CorruptLogException.REMEDY);
+                }
+                LOG.warn("A log is loaded again after a read error: {}", e.getMessage());
+            }
+        }
+    }
+
+    private LoadedLog loadFiles() throws IOException {
+        return new LogLoader(
+                        environment.storage(),
+                        home.directory(),
+                        home.topicId(),
+                        partition().partition(),
+                        opening,
+                        settings.config().indexIntervalBytes(),
+                        environment.producerIdExpirationMs().getAsInt(),
+                        environment.time().milliseconds())
+                .within(environment.producerMemory())
+                .findingBatchesWith(SegmentCheck::find)
+                .load();
     }
 
     /// The journal may be what is wrong, and then the files can have records that it does not know.

@@ -71,7 +71,7 @@ final class LogEpochs {
     boolean preload(LogDigest digest, long logEndOffset) throws IOException {
         try {
             preloaded = LeaderEpochCheckpoint.parse(
-                            home.read(home.directory().resolve(LeaderEpochCheckpoint.FILE_NAME)))
+                            home.readDerived(home.directory().resolve(LeaderEpochCheckpoint.FILE_NAME)))
                     .filter(inFile -> digest.matches(inFile, logEndOffset))
                     .orElse(null);
             return isPreloaded();

@@ -11,6 +11,7 @@ import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.space.DirectorySpace;
 import io.moldau.log.storage.CorruptLogException;
+import io.moldau.log.storage.DerivedFiles;
 import io.moldau.log.storage.DiskException;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.OutOfDescriptorsException;
@@ -159,6 +160,24 @@ final class LogHome {
     /// As [#failed], for a step that can be repeated if it got no file descriptor.
     RuntimeException unlessOutOfDescriptors(IOException e) {
         return e instanceof OutOfDescriptorsException shortage ? shortage.asApiException() : failed(e);
+    }
+
+    /// See [LogJournal#isBadSector].
+    boolean isBadSector(DiskException e) {
+        return place.journal().isBadSector(e);
+    }
+
+    /// As [#unlessOutOfDescriptors], for a step that has changed nothing. A bad sector fails only that step, and its
+    /// segment is repaired.
+    RuntimeException readFailed(IOException e) {
+        if (e instanceof DiskException disk) {
+            long segment = SegmentFiles.repairedWithSegment(disk.file());
+            if (segment >= 0 && isBadSector(disk)) {
+                log.reportReadError(segment, disk);
+                return new ApiException(Errors.KAFKA_STORAGE_ERROR, String.valueOf(e.getMessage()), e);
+            }
+        }
+        return unlessOutOfDescriptors(e);
     }
 
     void checkOnline() {
@@ -328,8 +347,9 @@ final class LogHome {
         flush.written(file);
     }
 
-    byte[] read(Path file) throws IOException {
-        return storage.readAll(file);
+    /// See [DerivedFiles#readAll].
+    byte[] readDerived(Path file) throws IOException {
+        return DerivedFiles.readAll(storage, file);
     }
 
     void delete(Path file) throws IOException {

@@ -1,6 +1,7 @@
 package io.moldau.log;
 
 import io.moldau.log.space.DirectorySpace;
+import io.moldau.log.storage.DiskException;
 import io.moldau.log.storage.StorageException;
 import java.io.IOException;
 
@@ -58,6 +59,11 @@ public interface LogJournal {
     ///
     /// @return what to throw
     StorageException failed(PartitionLog log, IOException cause);
+
+    /// Whether the disk works apart from this read error, so that the directory can stay online. Blocks for an fsync.
+    default boolean isBadSector(DiskException cause) {
+        return false;
+    }
 
     /// How much room the directory has.
     DirectorySpace space();

@@ -7,6 +7,7 @@ import io.moldau.log.scrub.ReadGuard;
 import io.moldau.log.scrub.SegmentCheck;
 import io.moldau.log.segment.BatchHeader;
 import io.moldau.log.segment.LogSegment;
+import io.moldau.log.storage.DiskException;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
@@ -105,7 +106,7 @@ final class LogReader {
             LOG.debug("A log was deleted or closed while it was read partition={}", home.topicPartition(), e);
             return home.unreadable();
         }
-        return home.unlessOutOfDescriptors(e);
+        return home.readFailed(e);
     }
 
     private @Nullable LogSlice slice(
@@ -139,7 +140,8 @@ final class LogReader {
             try {
                 int size = last ? current.activeSize() : segment.sizeInBytes();
                 var header = segment.headers(scratch);
-                int start = segment.positionOf(offset, size, header);
+                boolean corrupt = guard.awaitsRepair(segment);
+                int start = corrupt ? -1 : segment.positionOf(offset, size, header);
                 int end = size;
                 if (verify || start < 0 || !isChecked(segment, header, start, offset, checkedBytes, size)) {
                     var admission = admit(current, i, offset, checkedBytes);
@@ -150,7 +152,9 @@ final class LogReader {
                     end = admission.end();
                 }
                 if (last ? bound < current.view().logEndOffset() : bound < segments[i + 1].baseOffset()) {
-                    int boundary = segment.positionOf(bound, start, size, header);
+                    // In a corrupt segment, neither the index nor the batches after the end may be readable.
+                    int boundary =
+                            corrupt ? header.find(bound, start, end) : segment.positionOf(bound, start, size, header);
                     end = boundary < 0 ? end : Math.min(end, boundary);
                 }
                 long afterEmpty = skips ? header.offsetAfterEmptyBatches(start, end, checkedBytes) : -1;
@@ -336,7 +340,7 @@ final class LogReader {
         int size = current.sizeOf(index);
         long from = guard.behindHopeless(segment, offset);
         var header = segment.headers(environment.scratch().get());
-        int start = segment.positionOf(from, size, header);
+        int start = guard.awaitsRepair(segment) ? -1 : segment.positionOf(from, size, header);
         return start >= 0 && isChecked(segment, header, start, from, maxBytes, size)
                 ? new ReadGuard.Admission(start, (int) Math.min(size, start + (long) maxBytes), null, List.of())
                 : admit(current, index, from, maxBytes);
@@ -408,7 +412,12 @@ final class LogReader {
         return new SegmentCheck.Bounds(current.sizeOf(index), current.endOf(index), epochs.history());
     }
 
+    /// Checks again. The log is not locked meanwhile, since a read of a bad sector can take seconds.
+    ///
+    /// @throws ClosedChannelException if the log was truncated or the segment replaced
     private ReadGuard.@Nullable Admission confirm(LogSegment segment, long offset, int maxBytes) throws IOException {
+        int truncations;
+        SegmentCheck.Bounds bounds;
         content.lock();
         try {
             var current = content.state();
@@ -416,19 +425,17 @@ final class LogReader {
             if (index < 0) {
                 throw new ClosedChannelException();
             }
-            var admission = guard.admit(
-                    segment,
-                    bounds(current, index),
-                    offset,
-                    maxBytes,
-                    environment.checking().get());
-            if (admission != null) {
-                noteDamage(segment, admission.found());
-            }
-            return admission;
+            truncations = content.truncations();
+            bounds = bounds(current, index);
         } finally {
             content.unlock();
         }
+        var admission = guard.admit(
+                segment, bounds, offset, maxBytes, environment.checking().get());
+        if (!damaged(truncations, segment, admission == null ? List.of() : admission.found())) {
+            throw new ClosedChannelException();
+        }
+        return admission;
     }
 
     private void noteDamage(LogSegment segment, List<Damage> found) {
@@ -450,7 +457,7 @@ final class LogReader {
                         damage.what());
             } else {
                 LOG.warn(
-                        "An index or checkpoint file is corrupt or cannot be loaded, and is rebuilt partition={} file={}",
+                        "A segment has a corrupt index or a read error, and is rewritten partition={} file={}",
                         home.topicPartition(),
                         damage.what());
             }
@@ -460,11 +467,30 @@ final class LogReader {
     }
 
     /// Takes note of what a check of a segment found, unless the log was cut or the segment replaced since.
-    void damaged(int seenTruncations, LogSegment segment, List<Damage> found) {
+    ///
+    /// @return false if it was
+    boolean damaged(int seenTruncations, LogSegment segment, List<Damage> found) {
         content.lock();
         try {
-            if (content.isUnchanged(seenTruncations) && content.state().indexOf(segment) >= 0) {
+            boolean unchanged =
+                    content.isUnchanged(seenTruncations) && content.state().indexOf(segment) >= 0;
+            if (unchanged) {
                 noteDamage(segment, found);
+            }
+            return unchanged;
+        } finally {
+            content.unlock();
+        }
+    }
+
+    /// The next reader of that segment, or its repair, finds out which records are affected.
+    void reportReadError(long baseOffset, DiskException cause) {
+        content.lock();
+        try {
+            for (var segment : content.state().segments()) {
+                if (segment.baseOffset() == baseOffset) {
+                    noteDamage(segment, List.of(Damage.ofReadError(baseOffset, cause)));
+                }
             }
         } finally {
             content.unlock();

@@ -2,6 +2,7 @@ package io.moldau.log;
 
 import io.moldau.log.scrub.ReadGuard;
 import io.moldau.log.space.SpaceLevel;
+import io.moldau.log.storage.DiskException;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -59,12 +60,14 @@ final class LogRetention {
         var config = settings.config();
         var seen = content.state();
         var place = home.place();
+        boolean scanned = false;
         try {
             if (!seen.open() && !scan.mayHaveOld(home.directory(), seen.view(), config, nowMs)) {
                 return 0;
             }
             seen = content.opened();
             int count = scan.deletable(seen, config, content.highWatermark(), nowMs);
+            scanned = true;
             if (count == seen.segments().length - 1 && isAllDeleted(seen)) {
                 count++;
             }
@@ -76,7 +79,7 @@ final class LogRetention {
                 // Its files went while they were looked at. The next round sees what is there then.
                 return 0;
             }
-            throw home.unlessFull(e);
+            throw scanned || DiskException.isFull(e) ? home.unlessFull(e) : home.readFailed(e);
         }
     }
 

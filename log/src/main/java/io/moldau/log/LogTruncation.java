@@ -68,11 +68,7 @@ final class LogTruncation {
                 content.forgetEpochsFrom(offset);
                 return;
             }
-            long end = offset < view.localLogStartOffset() ? offset : batchBaseAt(offset);
-            if (end > view.localLogStartOffset()) {
-                long below = endBelow(end);
-                end = below == end ? end : batchBaseAt(below);
-            }
+            long end = endAfterTruncation(offset, view.localLogStartOffset());
             beforeCut(end);
             if (end <= view.localLogStartOffset()) {
                 startAgain(end, snapshotAtStart(end));
@@ -86,13 +82,26 @@ final class LogTruncation {
         }
     }
 
+    private long endAfterTruncation(long offset, long logStartOffset) {
+        try {
+            long end = offset < logStartOffset ? offset : batchBaseAt(offset);
+            if (end <= logStartOffset) {
+                return end;
+            }
+            long below = endBelow(end);
+            return below == end ? end : batchBaseAt(below);
+        } catch (IOException e) {
+            throw home.readFailed(e);
+        }
+    }
+
     /// A tiered log continues records that are not here, so it keeps what it knew of their producers.
     private byte[] snapshotAtStart(long offset) throws IOException {
         var storage = environment.storage();
         boolean kept = offset > 0
                 && offset == content.state().view().localLogStartOffset()
                 && storage.exists(home.snapshot(offset));
-        return kept ? storage.readAll(home.snapshot(offset)) : NO_SNAPSHOT;
+        return kept ? home.readDerived(home.snapshot(offset)) : NO_SNAPSHOT;
     }
 
     /// Where the batch begins that holds the offset: a batch is kept or cut as a whole. So is a corrupt range.

@@ -19,6 +19,7 @@ import io.moldau.log.scrub.ScrubbedLog;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.space.DirectorySpace;
+import io.moldau.log.storage.DiskException;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -278,15 +279,20 @@ public final class PartitionLog implements ScrubbedLog {
             int soundBytes = content.state().activeSize();
             return LogLoader.bytesToCheck(environment.storage(), home.directory(), content.opening(), soundBytes);
         } catch (IOException e) {
-            throw failed(e);
+            throw home.failed(e);
         }
     }
 
     // ---- the disk
 
-    /// A failing disk takes the directory offline; a log that contradicts itself is refused alone.
-    RuntimeException failed(IOException e) {
-        return home.failed(e);
+    /// See [LogHome#readFailed].
+    RuntimeException readFailed(IOException e) {
+        return home.readFailed(e);
+    }
+
+    /// Has the segment with that base offset repaired.
+    void reportReadError(long segment, DiskException cause) {
+        reader.reportReadError(segment, cause);
     }
 
     /// How much room there is where the log lives.
@@ -363,7 +369,12 @@ public final class PartitionLog implements ScrubbedLog {
     ///
     /// @throws ApiException if the first batch is corrupt
     public ReadOutcome readVerified(long offset, int maxBytes) {
-        return reader.read(offset, maxBytes, Long.MAX_VALUE, true, false, true);
+        return readVerified(offset, maxBytes, Long.MAX_VALUE, true);
+    }
+
+    /// The same with the limits of [#read].
+    public ReadOutcome readVerified(long offset, int maxBytes, long upToOffset, boolean atLeastOneBatch) {
+        return reader.read(offset, maxBytes, upToOffset, atLeastOneBatch, false, true);
     }
 
     /// How far the batches show that a leader epoch reached; less than `end` if a gap lies before that ([EpochEnds]).

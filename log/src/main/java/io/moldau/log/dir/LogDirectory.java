@@ -67,6 +67,7 @@ final class LogDirectory implements LogJournal {
     private final Map<TopicPartition, LogSummary> found;
     private final CleanerCheckpoint cleaned;
     private final DirectorySpace space;
+    private final BadSectors badSectors;
     // A log announces only its first change after each save, so it counts as being written to until the next.
     private volatile boolean writtenSinceSave;
     private final AtomicBoolean writtenSinceAsked = new AtomicBoolean();
@@ -85,6 +86,7 @@ final class LogDirectory implements LogJournal {
             DirectorySpace space) {
         this.cleaned = cleaned;
         this.space = space;
+        this.badSectors = new BadSectors(storage, path);
         this.storage = storage;
         this.path = path;
         this.listener = listener;
@@ -415,6 +417,11 @@ final class LogDirectory implements LogJournal {
     @Override
     public StorageException failed(PartitionLog log, IOException cause) {
         return fail("Disk error on partition " + log.topicPartition(), cause);
+    }
+
+    @Override
+    public boolean isBadSector(DiskException cause) {
+        return cause.isReadError() && isOnline() && badSectors.isIsolated(cause.file());
     }
 
     StorageException fail(String what, IOException cause) {

@@ -121,10 +121,9 @@ public final class LogScrubber {
                     retries.remove(log.topicPartition());
                     dirs.cleaner().repaired(log);
                     LOG.info(
-                            "Repaired a corrupt segment from another replica partition={} offsets={}-{} file={}",
+                            "Repaired a corrupt segment partition={} offsets={} file={}",
                             log.topicPartition(),
-                            damage.fromOffset(),
-                            damage.toOffset(),
+                            damage.ofRecords() ? damage.fromOffset() + "-" + damage.toOffset() : "all",
                             damage.what());
                     metrics.mended(log.topicPartition());
                 }

@@ -3,7 +3,7 @@ package io.moldau.log.recovery;
 import io.moldau.log.segment.FilePayload;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.TransactionIndex;
-import io.moldau.log.storage.DiskException;
+import io.moldau.log.storage.DerivedFiles;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -39,7 +39,8 @@ final class AbortCheck {
         for (int i = 0; i < segments.size(); i++) {
             LogSegment segment = segments.get(i);
             // An entry beyond the segment is from before a truncation.
-            if (!isIntact(segment, i + 1 < segments.size() ? segments.get(i + 1).baseOffset() : Long.MAX_VALUE)) {
+            long endOffset = i + 1 < segments.size() ? segments.get(i + 1).baseOffset() : Long.MAX_VALUE;
+            if (!DerivedFiles.read(() -> segment.transactionIndexIsSound(endOffset), false)) {
                 LOG.warn(
                         "Corrupt transaction index, rebuilding it file={}",
                         segment.transactionIndex().path());
@@ -59,19 +60,6 @@ final class AbortCheck {
                     segments.getFirst().path().getParent());
         }
         return intact;
-    }
-
-    /// Reads twice before it gives a file up: a rebuild reads all records, and fails at any bad sector among them.
-    private static boolean isIntact(LogSegment segment, long endOffset) throws IOException {
-        for (int attempt = 0; attempt < 2; attempt++) {
-            try {
-                return segment.transactionIndexIsSound(endOffset);
-            } catch (DiskException e) {
-                LOG.warn("A transaction index cannot be read: {}", e.getMessage());
-            }
-        }
-        // If the whole disk has failed, so will the rebuild's first write, before it discards anything.
-        return false;
     }
 
     /// Those of the newest segments first. Batches at and after the sound offset may be torn.

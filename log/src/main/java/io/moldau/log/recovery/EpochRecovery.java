@@ -4,6 +4,7 @@ import io.moldau.log.epoch.LeaderEpochCheckpoint;
 import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.log.segment.BatchHeader;
 import io.moldau.log.segment.LogSegment;
+import io.moldau.log.storage.DerivedFiles;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -38,7 +39,7 @@ final class EpochRecovery {
         if (!storage.exists(path)) {
             return Optional.empty();
         }
-        var parsed = LeaderEpochCheckpoint.parse(storage.readAll(path));
+        var parsed = LeaderEpochCheckpoint.parse(DerivedFiles.readAll(storage, path));
         if (parsed.isEmpty()) {
             LOG.warn("Corrupt epoch checkpoint, rebuilding it file={}", path);
         }

@@ -9,6 +9,7 @@ import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.storage.CorruptLogException;
+import io.moldau.log.storage.DerivedFiles;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.wire.protocol.MalformedMessageException;
 import io.moldau.wire.record.RecordBatch;
@@ -105,7 +106,7 @@ public final class ProducerRecovery {
         refuseOthersSnapshots();
         for (var offset = snapshots.floor(rebuiltFrom); offset != null; offset = snapshots.lower(offset)) {
             var path = SegmentFiles.path(directory, offset, SegmentFiles.PRODUCER_SNAPSHOT);
-            var content = storage.readAll(path);
+            var content = DerivedFiles.readAll(storage, path);
             var parsed = ProducerSnapshot.parse(content, nowMs, expirationMs, memory);
             if (parsed.isPresent() && isOwn(content, offset)) {
                 return new Replay(parsed.get(), logStartOffset, offset, rebuiltFrom, nowMs);
@@ -318,7 +319,7 @@ public final class ProducerRecovery {
         Path other = null;
         for (long offset : snapshots) {
             var path = SegmentFiles.path(directory, offset, SegmentFiles.PRODUCER_SNAPSHOT);
-            var content = storage.readAll(path);
+            var content = DerivedFiles.readAll(storage, path);
             if (!ProducerSnapshot.isIntact(content)) {
                 continue;
             }

@@ -45,9 +45,7 @@ public final class LogScrub {
                         return -1;
                     }
                 } catch (DiskException e) {
-                    if (e.isClosedFile()) {
-                        throw e;
-                    }
+                    e.throwUnlessReadError();
                     // Its indexes cannot be loaded, which also reads records.
                     log.damaged(view, segment, List.of(Damage.ofReadError(segment.baseOffset(), e)));
                 }

@@ -103,7 +103,7 @@ public final class Mending {
                         entry.lastStableOffset());
             }
         } catch (DiskException e) {
-            if (e.isClosedFile() || !e.file().equals(from.transactionIndex().path())) {
+            if (!e.isReadError() || !e.file().equals(from.transactionIndex().path())) {
                 throw e;
             }
             throw new IOException(e.getMessage() + ". Restart the node to have it rebuilt from the records", e);

@@ -43,8 +43,8 @@ public final class ReadGuard {
             throws IOException {
         refuse(segment, offset);
         var check = new SegmentCheck(segment, bounds, buffer);
-        if (hasCorruptRecords(segment)) {
-            // It reads ahead, perhaps into a bad sector that the scrub has found.
+        if (awaitsRepair(segment)) {
+            // A first read error is left to the caller, who finds out whether the whole disk has failed.
             check.treatingReadErrorsAsCorruption();
         }
         begin(check, segment, bounds, offset);
@@ -98,7 +98,7 @@ public final class ReadGuard {
                 check.startAt(best, damage.toOffset());
             }
         }
-        var entry = segment.entryAtOrBefore(offset);
+        var entry = check.entryAtOrBefore(offset);
         if (entry != null && entry.position() > best && entry.position() < bounds.size() && !check.startAt(entry)) {
             begin(check, segment.baseOffset(), region, bounds);
         }
@@ -156,9 +156,12 @@ public final class ReadGuard {
 
     // ---- what is known
 
-    private boolean hasCorruptRecords(LogSegment segment) {
-        for (var damage : damages) {
-            if (damage.segment() == segment.baseOffset() && damage.ofRecords()) {
+    /// Whether the segment is known to be corrupt or to have had a read error. Only [#admit] can avoid a bad sector.
+    public boolean awaitsRepair(LogSegment segment) {
+        // Without an iterator: every fetch asks.
+        var known = damages;
+        for (int i = 0; i < known.size(); i++) {
+            if (known.get(i).segment() == segment.baseOffset()) {
                 return true;
             }
         }
@@ -167,7 +170,7 @@ public final class ReadGuard {
 
     private boolean isKnown(Damage damage) {
         for (var known : damages) {
-            if (isSame(known, damage)) {
+            if (isSame(known, damage) || includes(known, damage)) {
                 return true;
             }
         }
@@ -180,6 +183,11 @@ public final class ReadGuard {
                 && known.ofRecords() == damage.ofRecords();
     }
 
+    /// The repair of records rewrites the whole segment with its indexes.
+    private static boolean includes(Damage ofRecords, Damage other) {
+        return ofRecords.ofRecords() && !other.ofRecords() && ofRecords.segment() == other.segment();
+    }
+
     /// Takes note of damage.
     ///
     /// @return what was not known
@@ -187,6 +195,7 @@ public final class ReadGuard {
         var fresh = found.stream().filter(damage -> !isKnown(damage)).toList();
         var after = new ArrayList<>(damages);
         for (var damage : fresh) {
+            after.removeIf(known -> includes(damage, known));
             if (after.size() < MOST_DAMAGES) {
                 after.add(damage);
             }

@@ -315,9 +315,22 @@ public final class SegmentCheck {
                 : damage(from, found.position, found.baseOffset, wrong);
     }
 
+    /// See [LogSegment#entryAtOrBefore].
+    LogSegment.@Nullable IndexEntry entryAtOrBefore(long offset) throws IOException {
+        return fromIndex(() -> segment.entryAtOrBefore(offset));
+    }
+
     private LogSegment.@Nullable IndexEntry entryAfter(int position) throws IOException {
+        return fromIndex(() -> segment.firstEntryBehind(position));
+    }
+
+    private interface IndexLookup {
+        LogSegment.@Nullable IndexEntry run() throws IOException;
+    }
+
+    private LogSegment.@Nullable IndexEntry fromIndex(IndexLookup lookup) throws IOException {
         try {
-            return indexUnreadable ? null : segment.firstEntryBehind(position);
+            return indexUnreadable ? null : lookup.run();
         } catch (DiskException e) {
             noteReadError(e);
             indexUnreadable = true;
@@ -455,7 +468,7 @@ public final class SegmentCheck {
     }
 
     private void noteReadError(DiskException e) throws DiskException {
-        if (!readErrorsAreCorruption || e.isClosedFile()) {
+        if (!readErrorsAreCorruption || !e.isReadError()) {
             throw e;
         }
         readError = e;

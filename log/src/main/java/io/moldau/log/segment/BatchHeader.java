@@ -1,6 +1,7 @@
 package io.moldau.log.segment;
 
 import io.moldau.log.storage.CorruptLogException;
+import io.moldau.log.storage.DiskException;
 import io.moldau.log.storage.LogFile;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
@@ -9,6 +10,8 @@ import java.nio.ByteBuffer;
 /// Reads the headers of batches in a segment file one after the other, a chunk of the file at a time, without
 /// looking at records or checksums. Owned by one thread.
 public final class BatchHeader {
+
+    private static final int PAGE_BYTES = 4096;
 
     private final LogFile file;
     private final ByteBuffer chunk;
@@ -32,11 +35,8 @@ public final class BatchHeader {
             return false;
         }
         if (position < chunkStart || position + RecordBatch.HEADER_SIZE > chunkStart + chunk.limit()) {
-            chunk.clear();
-            int read = file.read(chunk, position);
-            chunk.flip();
-            chunkStart = position;
-            if (read < RecordBatch.HEADER_SIZE) {
+            load(position);
+            if (chunk.limit() < RecordBatch.HEADER_SIZE) {
                 return false;
             }
         }
@@ -47,6 +47,32 @@ public final class BatchHeader {
                 && length >= RecordBatch.HEADER_SIZE - RecordBatch.LOG_OVERHEAD
                 && length <= end - position - RecordBatch.LOG_OVERHEAD
                 && chunk.getInt(at + RecordBatch.LAST_OFFSET_DELTA_OFFSET) >= 0;
+    }
+
+    private void load(int from) throws IOException {
+        chunkStart = from;
+        try {
+            file.read(chunk.clear(), from);
+        } catch (DiskException e) {
+            e.throwUnlessReadError();
+            // The bad sector may be among the bytes that were only read ahead.
+            int restOfPage = Math.min(chunk.capacity(), PAGE_BYTES - from % PAGE_BYTES);
+            file.read(chunk.clear().limit(Math.max(RecordBatch.HEADER_SIZE, restOfPage)), from);
+        } finally {
+            chunk.flip();
+        }
+    }
+
+    /// Moves to the first batch from byte `start` on whose last offset is at or after `offset`.
+    ///
+    /// @return its position; -1 if there is none, or a header before it is corrupt
+    public int find(long offset, int start, int end) throws IOException {
+        for (int from = start; moveTo(from, end); from = nextPosition()) {
+            if (lastOffset() >= offset) {
+                return from;
+            }
+        }
+        return -1;
     }
 
     /// @param position where [#moveTo] found no further batch

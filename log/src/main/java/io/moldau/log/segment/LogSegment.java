@@ -457,14 +457,7 @@ public final class LogSegment {
 
     /// The same among the batches from byte `start` on, whose result no corrupt header before that byte can change.
     public int positionOf(long offset, int start, int end, BatchHeader header) throws IOException {
-        int position = Math.max(start, indexedPositionAtOrBefore(offset, end, header));
-        while (header.moveTo(position, end)) {
-            if (header.lastOffset() >= offset) {
-                return position;
-            }
-            position = header.nextPosition();
-        }
-        return -1;
+        return header.find(offset, Math.max(start, indexedPositionAtOrBefore(offset, end, header)), end);
     }
 
     /// Where a scan for the offset begins: at a batch that starts at or before it, or at 0.
@@ -546,15 +539,21 @@ public final class LogSegment {
     /// An offset above those of all batches that begin before `position`, and not much above; -1 if the index knows
     /// none.
     public long offsetBehind(int position, ByteBuffer scratch) throws IOException {
-        var entry = firstEntryBehind(position - 1);
-        var header = headers(scratch);
-        // No checksum covers either, so each has to bear out the other.
-        return entry != null
-                        && entry.position() >= position
-                        && header.moveTo(entry.position(), size)
-                        && header.lastOffset() == entry.lastOffset()
-                ? header.baseOffset()
-                : -1;
+        try {
+            var entry = firstEntryBehind(position - 1);
+            var header = headers(scratch);
+            // No checksum covers either, so each has to bear out the other.
+            return entry != null
+                            && entry.position() >= position
+                            && header.moveTo(entry.position(), size)
+                            && header.lastOffset() == entry.lastOffset()
+                    ? header.baseOffset()
+                    : -1;
+        } catch (DiskException e) {
+            // A bad sector after the position must not keep the records before it from being read.
+            e.throwUnlessReadError();
+            return -1;
+        }
     }
 
     /// What the offset index says of single batches. For one thread that goes through a segment forwards.

@@ -2,6 +2,7 @@ package io.moldau.log.segment;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The names of the files in a partition's directory.
 public final class SegmentFiles {
@@ -31,6 +32,18 @@ public final class SegmentFiles {
 
     public static Path path(Path directory, long offset, String suffix) {
         return directory.resolve(name(offset, suffix));
+    }
+
+    /// The base offset of the segment whose repair replaces this file; -1 for other files. A repair only copies the
+    /// transaction index, which is rebuilt at a start.
+    public static long repairedWithSegment(Path file) {
+        String name = String.valueOf(file.getFileName());
+        // An open file keeps the name with which it was created.
+        String opened = name.replace(CLEANED, "").replace(SWAP, "");
+        return Stream.of(LOG, OFFSET_INDEX, TIME_INDEX)
+                .mapToLong(suffix -> offsetOf(opened, suffix))
+                .max()
+                .orElseThrow();
     }
 
     /// The offset a name begins with, -1 if it is not 20 digits and then exactly this suffix.

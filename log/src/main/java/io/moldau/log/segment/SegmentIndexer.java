@@ -246,12 +246,25 @@ final class SegmentIndexer {
         /// The entry is damaged, or belongs to another segment.
         OTHER,
         /// The batch is damaged.
-        DAMAGED
+        DAMAGED,
+        /// The batch, or one on the way to it, is in a bad sector.
+        UNREADABLE
     }
 
     /// Whether the batch that a time entry leads to has that timestamp. Whoever believed one that is wrong would delete
     /// records too early or pass over some.
     private Fit fitOf(SparseIndex.Entry entry, ByteBuffer scratch) throws IOException {
+        try {
+            return compareWithBatch(entry, scratch);
+        } catch (DiskException e) {
+            e.throwUnlessReadError();
+            // At debug level, since any client can repeat a look-up. A fetch or the scrub reports it.
+            LOG.debug("An entry of a time index cannot be verified: {}", e.getMessage());
+            return Fit.UNREADABLE;
+        }
+    }
+
+    private Fit compareWithBatch(SparseIndex.Entry entry, ByteBuffer scratch) throws IOException {
         long offset = baseOffset + entry.value();
         var header = segment.headers(scratch);
         int position;
@@ -332,11 +345,8 @@ final class SegmentIndexer {
     void restoreAppendState(int end, ByteBuffer scratch) throws IOException {
         maxTimestamp = indexes.times.lastKey();
         offsetOfMaxTimestamp = indexes.times.count() == 0 ? baseOffset : baseOffset + indexes.times.lastValue();
-        firstBatchTimestamp = -1;
         var header = segment.headers(scratch);
-        for (int at = 0; firstBatchTimestamp < 0 && header.moveTo(at, end); at = header.nextPosition()) {
-            firstBatchTimestamp = header.maxTimestamp();
-        }
+        firstBatchTimestamp = readFirstTimestamp(header, end);
         int indexed = indexes.offsets.count() == 0 ? 0 : indexes.offsets.lastValue();
         // Without a time entry either no record has a time or the entries were lost: look at all batches.
         int position = indexes.times.count() == 0 ? 0 : indexed;
@@ -355,6 +365,21 @@ final class SegmentIndexer {
         }
     }
 
+    /// It only decides when the segment is rolled or compacted, so a bad sector here need not make the rest unusable.
+    private long readFirstTimestamp(BatchHeader header, int end) throws IOException {
+        try {
+            for (int at = 0; header.moveTo(at, end); at = header.nextPosition()) {
+                if (header.maxTimestamp() >= 0) {
+                    return header.maxTimestamp();
+                }
+            }
+        } catch (DiskException e) {
+            e.throwUnlessReadError();
+            LOG.warn("The first batch of a segment cannot be read: {}", e.getMessage());
+        }
+        return -1;
+    }
+
     int lastBatchCrc(ByteBuffer scratch) throws IOException {
         if (lastBatchPosition < 0) {
             return 0;
@@ -369,9 +394,9 @@ final class SegmentIndexer {
         long peeked = peekedMaxTimestamp;
         if (peeked == NOT_PEEKED) {
             var last = indexes.times.peekLast();
-            peeked = last != null && fitOf(last, ByteBuffer.allocate(LOOKUP_CHUNK)) == Fit.SAME
-                    ? last.key()
-                    : maxTimestamp();
+            Fit fit = last == null ? Fit.OTHER : fitOf(last, ByteBuffer.allocate(LOOKUP_CHUNK));
+            // A bad sector may keep the indexes from loading, and must not stop retention.
+            peeked = last != null && (fit == Fit.SAME || fit == Fit.UNREADABLE) ? last.key() : maxTimestamp();
             peekedMaxTimestamp = peeked;
         }
         return peeked;

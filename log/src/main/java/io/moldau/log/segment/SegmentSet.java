@@ -2,7 +2,7 @@ package io.moldau.log.segment;
 
 import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.log.producer.LastBatch;
-import io.moldau.log.storage.DiskException;
+import io.moldau.log.storage.DerivedFiles;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -10,8 +10,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The segments of a log at one moment, with their leader epochs and producer snapshots, for work that goes on
 /// beside appends and without the log's lock.
@@ -43,8 +41,6 @@ public record SegmentSet(
         Path directory)
         implements AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(SegmentSet.class);
-
     /// How many bytes of the segment at that index belong to the set.
     public int sizeOf(int index) {
         return index == segments.size() - 1 ? activeSize : segments.get(index).sizeInBytes();
@@ -61,12 +57,11 @@ public record SegmentSet(
     public byte @Nullable [] producerSnapshotBefore(int index) throws IOException {
         Path file = SegmentFiles.path(directory, segments.get(index).baseOffset(), SegmentFiles.PRODUCER_SNAPSHOT);
         try {
-            return storage.exists(file) ? storage.readAll(file) : null;
+            return storage.exists(file)
+                    ? DerivedFiles.<byte @Nullable []>read(() -> storage.readAll(file), null)
+                    : null;
         } catch (NoSuchFileException e) {
             // It went with its segment just now.
-            return null;
-        } catch (DiskException e) {
-            LOG.warn("A producer snapshot cannot be read, and is treated as missing: {}", e.getMessage());
             return null;
         }
     }

@@ -1,7 +1,7 @@
 package io.moldau.log.segment;
 
 import io.moldau.log.storage.CorruptLogException;
-import io.moldau.log.storage.DiskException;
+import io.moldau.log.storage.DerivedFiles;
 import io.moldau.log.storage.LogFile;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.OutOfDescriptorsException;
@@ -91,14 +91,8 @@ final class SparseIndex {
         if (!storage.exists(path)) {
             return false;
         }
-        ByteBuffer content;
-        try {
-            content = ByteBuffer.wrap(storage.readAll(path));
-        } catch (DiskException e) {
-            // If the whole disk has failed, so will the rebuild.
-            LOG.warn("An index cannot be read, and is treated as corrupt: {}", e.getMessage());
-            return false;
-        }
+        // Unlike an empty index, an incomplete entry is corrupt.
+        var content = ByteBuffer.wrap(DerivedFiles.read(() -> storage.readAll(path), new byte[1]));
         int size = content.remaining() / entryBytes;
         if (content.remaining() % entryBytes != 0) {
             return false;
@@ -139,12 +133,7 @@ final class SparseIndex {
     @Nullable
     Entry peekLast() throws IOException {
         int n = peekCount();
-        try {
-            return n <= 0 ? null : entryAt(Entries.inFile(n), n - 1);
-        } catch (DiskException e) {
-            LOG.warn("An index cannot be read, and is treated as corrupt: {}", e.getMessage());
-            return null;
-        }
+        return n <= 0 ? null : DerivedFiles.<@Nullable Entry>read(() -> entryAt(Entries.inFile(n), n - 1), null);
     }
 
     /// The last entry in the file whose key is at most `key`, without loading the rest. To be
@@ -152,12 +141,7 @@ final class SparseIndex {
     @Nullable
     Entry peekFloor(long key) throws IOException {
         int n = peekCount();
-        try {
-            return n <= 0 ? null : floorEntry(Entries.inFile(n), n, key);
-        } catch (DiskException e) {
-            LOG.warn("An index cannot be read, and is treated as corrupt: {}", e.getMessage());
-            return null;
-        }
+        return n <= 0 ? null : DerivedFiles.<@Nullable Entry>read(() -> floorEntry(Entries.inFile(n), n, key), null);
     }
 
     /// Forgets every entry; the file is emptied by the next [#write].

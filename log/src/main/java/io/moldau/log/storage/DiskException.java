@@ -3,6 +3,7 @@ package io.moldau.log.storage;
 import io.moldau.common.FullDisk;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 
 /// A read, write, truncation or force of an open file failed. The message begins with the file, since the
@@ -13,6 +14,7 @@ public final class DiskException extends IOException {
 
     private final transient Path file;
     private final boolean outOfSpace;
+    private final boolean readError;
 
     /// @param doing what was being done, like `write`
     public DiskException(Path file, String doing, IOException cause) {
@@ -20,6 +22,9 @@ public final class DiskException extends IOException {
         this.file = file;
         // After a failed force nobody knows what is on the disk, whatever the reason.
         this.outOfSpace = !doing.endsWith("sync") && FullDisk.says(cause);
+        // A FileSystemException comes from opening the file, for example without permission.
+        this.readError = doing.equals("read")
+                && !(cause instanceof ClosedChannelException || cause instanceof FileSystemException);
     }
 
     private static String reason(IOException cause) {
@@ -36,9 +41,16 @@ public final class DiskException extends IOException {
         return outOfSpace;
     }
 
-    /// Whether the file was closed meanwhile, which says nothing about the disk.
-    public boolean isClosedFile() {
-        return getCause() instanceof ClosedChannelException;
+    /// Whether the disk failed to return bytes of the file, as it does at a bad sector.
+    public boolean isReadError() {
+        return readError;
+    }
+
+    /// For a caller that can do without the bytes of a bad sector.
+    public void throwUnlessReadError() throws DiskException {
+        if (!readError) {
+            throw this;
+        }
     }
 
     /// Whether a failure, or what it stems from, is a full volume.

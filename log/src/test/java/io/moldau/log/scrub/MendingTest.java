@@ -148,7 +148,8 @@ class MendingTest {
         try (var view = Objects.requireNonNull(log.pinSegments())) {
             log.cleaned(view, 9_000);
         }
-        storage.failReadsAt(DamagedLog.PARTITION.resolve("00000000000000000000.log"), 0);
+        var segment = DamagedLog.PARTITION.resolve("00000000000000000000.log");
+        storage.failReadsAt(segment, storage.size(segment) / 9 * 8);
         assertThat(fixture.dirs().scrubber().scrubNext(pace, WEEK_MS)).isTrue();
         assertThat(log.damages()).singleElement().matches(it -> !it.ofRecords());
         assertThat(log.cleanedUpTo()).isEqualTo(9_000);

@@ -76,6 +76,7 @@ public final class SimulatedStorage implements LogStorage {
         final List<Change> pending = new ArrayList<>();
         long modifiedMs;
         long badByte = -1;
+        int failingReads;
 
         void apply(Change change) {
             var data = change.data();
@@ -243,7 +244,13 @@ public final class SimulatedStorage implements LogStorage {
 
     /// Fails every read of an open file that includes this byte, like a bad sector.
     public synchronized void failReadsAt(Path path, long position) throws IOException {
+        failReadsAt(path, position, Integer.MAX_VALUE);
+    }
+
+    /// The same for the next `count` of those reads only.
+    public synchronized void failReadsAt(Path path, long position, int count) throws IOException {
         file(path).badByte = position;
+        file(path).failingReads = count;
     }
 
     /// Replaces a file behind the log's back.
@@ -417,7 +424,7 @@ public final class SimulatedStorage implements LogStorage {
     @Override
     public synchronized byte[] readAll(Path path) throws IOException {
         var file = file(path);
-        if (file.badByte >= 0 && file.badByte < file.size) {
+        if (file.badByte >= 0 && file.badByte < file.size && file.failingReads-- > 0) {
             throw new DiskException(path, "read", new IOException("Input/output error"));
         }
         return Arrays.copyOf(file.bytes, file.size);
@@ -500,7 +507,7 @@ public final class SimulatedStorage implements LogStorage {
             synchronized (SimulatedStorage.this) {
                 checkAlive();
                 int count = (int) Math.clamp(node.size - position, 0, target.remaining());
-                if (node.badByte >= position && node.badByte < position + count) {
+                if (node.badByte >= position && node.badByte < position + count && node.failingReads-- > 0) {
                     throw new DiskException(path, "read", new IOException("Input/output error"));
                 }
                 target.put(node.bytes, (int) Math.min(position, node.size), count);

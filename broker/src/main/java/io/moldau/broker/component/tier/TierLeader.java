@@ -13,6 +13,7 @@ import io.moldau.log.piece.Pieces;
 import io.moldau.log.piece.SegmentPiece;
 import io.moldau.log.retention.RetentionPolicy;
 import io.moldau.log.scrub.Damage;
+import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.storage.DiskException;
 import io.moldau.log.store.StoreException;
@@ -166,10 +167,10 @@ final class TierLeader {
         }
     }
 
-    /// A repair verifies the whole segment, and tolerates the bad sector that would fail a read.
+    /// The repair finds out which records the bad sector affects.
     private void startRepair(SegmentSet log, int index, DiskException cause) {
         var segment = log.segments().get(index);
-        if (!cause.isClosedFile() && cause.file().equals(segment.file().path())) {
+        if (cause.isReadError() && SegmentFiles.repairedWithSegment(cause.file()) == segment.baseOffset()) {
             partition.log().damaged(log, segment, List.of(Damage.ofReadError(segment.baseOffset(), cause)));
         }
     }

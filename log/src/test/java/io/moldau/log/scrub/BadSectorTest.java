@@ -1,0 +1,270 @@
+package io.moldau.log.scrub;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.moldau.common.ApiException;
+import io.moldau.common.Errors;
+import io.moldau.log.LogConfig;
+import io.moldau.log.LogFixture;
+import io.moldau.log.PartitionLog;
+import io.moldau.log.clean.CleaningPace;
+import io.moldau.log.dir.LogDirState;
+import io.moldau.log.segment.SegmentFiles;
+import io.moldau.log.storage.SimulatedStorage;
+import io.moldau.log.storage.StorageException;
+import io.moldau.testing.MockTime;
+import io.moldau.testing.Seeds;
+import io.moldau.testing.StagesFaults;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A read error affects one log at most, whichever operation meets it, unless the whole disk is failing.
+@StagesFaults
+class BadSectorTest {
+
+    private static final int RECORDS = 1_000;
+    private static final int BATCHES = 9;
+    private static final int END = RECORDS * BATCHES;
+
+    private final MockTime time = new MockTime();
+    private final SimulatedStorage storage = new SimulatedStorage(time, new Random(1));
+    private final LogFixture fixture = new LogFixture(storage, DamagedLog.DIRECTORY, time);
+
+    private static Path file(long baseOffset, String suffix) {
+        return SegmentFiles.path(DamagedLog.PARTITION, baseOffset, suffix);
+    }
+
+    private static void assertIsOnline(LogFixture of) {
+        assertThat(of.dirs().directories()).singleElement().isInstanceOf(LogDirState.Online.class);
+    }
+
+    /// Equal batches in the first segment, which is closed or not, after a clean stop.
+    private PartitionLog restartedLog(boolean rolled) {
+        for (int i = 0; i < BATCHES; i++) {
+            fixture.append(fixture.batch(RECORDS));
+        }
+        if (rolled) {
+            fixture.log().roll();
+            fixture.append(fixture.batch(1));
+        }
+        fixture.dirs().close();
+        return fixture.reopen();
+    }
+
+    private void failHeaderOf(int batch, int reads) throws IOException {
+        Path segment = file(0, SegmentFiles.LOG);
+        storage.failReadsAt(segment, storage.size(segment) / BATCHES * batch, reads);
+    }
+
+    private static Throwable readFailure(PartitionLog log, long offset) {
+        return catchThrowable(() -> LogFixture.bytes(log, offset, offset + RECORDS));
+    }
+
+    private static void assertIsRetriable(Throwable failure) {
+        assertThat(failure)
+                .isInstanceOfSatisfying(
+                        ApiException.class, it -> assertThat(it.error()).isEqualTo(Errors.KAFKA_STORAGE_ERROR))
+                .hasMessageContaining("Input/output error");
+    }
+
+    @Seeds(count = 60)
+    void oneThatAFetchFindsIsRepaired(long seed) throws IOException {
+        var random = new Random(seed);
+        var damaged = random.nextBoolean() ? DamagedLog.contiguous(random) : DamagedLog.compacted(random);
+        damaged.log().roll();
+        damaged.restart().open();
+        damaged.addBadSector();
+
+        assertThat(damaged.refused()).isNotEmpty();
+
+        assertIsOnline(damaged.fixture);
+        assertThat(damaged.log().damages()).isNotEmpty();
+        SoundRecords replica = (_, offset, upTo) -> {
+            var batch = damaged.written.ceilingEntry(offset);
+            return batch == null || batch.getKey() >= upTo
+                    ? ByteBuffer.allocate(0)
+                    : batch.getValue().duplicate();
+        };
+        while (damaged.fixture.dirs().scrubber().mendNext(replica, CleaningPace.UNBOUNDED)) {}
+        assertThat(damaged.refused()).isEmpty();
+    }
+
+    @Seeds(count = 150)
+    void oneInAnyFileOfALogLeavesTheDirectoryOnlineAtAStart(long seed) throws IOException {
+        var random = new Random(seed);
+        var damaged = random.nextBoolean() ? DamagedLog.contiguous(random) : DamagedLog.compacted(random);
+        if (random.nextBoolean()) {
+            damaged.fixture.dirs().close();
+        } else {
+            damaged.fixture.dirs().checkpoint();
+            damaged.storage.killProcess();
+        }
+        var before = damaged.storage.files(DamagedLog.PARTITION);
+        List<String> names = before.keySet().stream()
+                .filter(name -> before.get(name).length > 0)
+                .toList();
+        String name = names.get(random.nextInt(names.size()));
+        damaged.storage.failReadsAt(DamagedLog.PARTITION.resolve(name), random.nextInt(before.get(name).length));
+
+        var log = damaged.fixture.reopen();
+        damaged.refused();
+
+        assertIsOnline(damaged.fixture);
+        if (name.endsWith(SegmentFiles.LOG)) {
+            assertThat(damaged.storage.size(DamagedLog.PARTITION.resolve(name))).isEqualTo(before.get(name).length);
+        } else if (!name.equals("partition.metadata")) {
+            assertThat(log.refusal()).as(name).isNull();
+            assertThat(damaged.refused()).as(name).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 4, BATCHES - 1})
+    void withoutAnotherReplicaOnlyTheBatchesInItsPageAreRefused(int batch) throws IOException {
+        var log = restartedLog(true);
+        log.open();
+        failHeaderOf(batch, Integer.MAX_VALUE);
+        assertIsRetriable(readFailure(log, batch * RECORDS));
+        assertIsRetriable(readFailure(log, batch * RECORDS));
+
+        assertThat(fixture.dirs().scrubber().mendNext((_, _, _) -> null, CleaningPace.UNBOUNDED))
+                .isTrue();
+
+        assertThat(log.damages()).singleElement().matches(Damage::hopeless);
+        assertThat(readFailure(log, batch * RECORDS))
+                .hasMessageContaining("continue from offset " + (batch + 1) * RECORDS);
+        for (int other = 0; other < BATCHES; other++) {
+            assertThat(readFailure(log, other * RECORDS) == null)
+                    .as("batch %d is served", other)
+                    .isEqualTo(other != batch && other != batch - 1);
+        }
+    }
+
+    @Test
+    void aTransientErrorNeedsNoOtherReplica() throws IOException {
+        var log = restartedLog(true);
+        log.open();
+        failHeaderOf(4, 2);
+        assertIsRetriable(readFailure(log, 4 * RECORDS));
+
+        assertThat(readFailure(log, 4 * RECORDS)).isNull();
+        assertThat(fixture.dirs().scrubber().mendNext((_, _, _) -> null, CleaningPace.UNBOUNDED))
+                .isTrue();
+        assertThat(log.damages()).isEmpty();
+    }
+
+    @Test
+    void oneThatHidesTheEndOfALogRefusesOnlyThatLog() throws IOException {
+        var log = restartedLog(false);
+        failHeaderOf(BATCHES - 1, Integer.MAX_VALUE);
+
+        assertIsRetriable(catchThrowable(log::open));
+
+        assertThat(log.refusal()).contains("00000000000000000000.log", "Restore the file");
+        assertIsOnline(fixture);
+    }
+
+    @Test
+    void aTransientErrorRefusesNoLog() throws IOException {
+        var log = restartedLog(false);
+        failHeaderOf(BATCHES - 1, 2);
+
+        assertThat(LogFixture.batches(log)).hasSize(BATCHES);
+    }
+
+    @Test
+    void oneInTheFirstBatchOfTheActiveSegmentLetsAppendsContinue() throws IOException {
+        var log = restartedLog(false);
+        failHeaderOf(0, Integer.MAX_VALUE);
+
+        fixture.append(fixture.batch(RECORDS));
+
+        assertThat(log.logEndOffset()).isEqualTo(END + RECORDS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, Integer.MAX_VALUE})
+    void producersAndEpochsSurviveReadErrorsInTheirFiles(int reads) throws IOException {
+        fixture.append(fixture.producerBatch(9, 0, 0, 1, true));
+        fixture.dirs().close();
+        Path epochs = DamagedLog.PARTITION.resolve("leader-epoch-checkpoint");
+        storage.failReadsAt(file(1, SegmentFiles.PRODUCER_SNAPSHOT), 0, reads);
+        storage.failReadsAt(epochs, 0, reads);
+
+        var log = fixture.reopen();
+        log.preloadEpochs();
+        log.open();
+
+        assertThat(log.epochForOffset(0)).isEqualTo(LogFixture.EPOCH);
+        assertThat(log.view().lastStableOffset(1)).isZero();
+        assertThat(storage.exists(file(1, SegmentFiles.PRODUCER_SNAPSHOT))).isEqualTo(reads == 1);
+    }
+
+    @Test
+    void retentionDeletesASegmentWhoseNewestBatchIsUnreadable() throws IOException {
+        fixture.config(LogConfig.DEFAULTS.toBuilder().retentionMs(60_000).build());
+        for (int i = 0; i < BATCHES; i++) {
+            time.advanceMillis(1);
+            fixture.append(fixture.batch(RECORDS));
+        }
+        fixture.log().roll();
+        fixture.dirs().close();
+        var log = fixture.reopen();
+        log.open();
+        log.setHighWatermark(END);
+        failHeaderOf(BATCHES - 1, Integer.MAX_VALUE);
+
+        assertThat(log.deleteOldSegments(time.milliseconds() + 59_000)).isZero();
+        assertThat(log.deleteOldSegments(time.milliseconds() + 62_000)).isOne();
+    }
+
+    @Test
+    void aTruncationWaitsForTheRepair() throws IOException {
+        var log = restartedLog(true);
+        ByteBuffer intact = LogFixture.bytes(log, 3 * RECORDS, 5 * RECORDS);
+        failHeaderOf(4, Integer.MAX_VALUE);
+
+        assertIsRetriable(catchThrowable(() -> log.truncateTo(5 * RECORDS)));
+        assertThat(log.logEndOffset()).isEqualTo(END + 1);
+        assertThat(fixture.dirs().scrubber().mendNext((_, _, _) -> intact.duplicate(), CleaningPace.UNBOUNDED))
+                .isTrue();
+        log.truncateTo(5 * RECORDS);
+
+        assertThat(LogFixture.batches(log)).hasSize(5);
+    }
+
+    @Test
+    void aDiskThatFailsWritesTooGoesOffline() throws IOException {
+        var log = restartedLog(true);
+        log.open();
+        failHeaderOf(4, Integer.MAX_VALUE);
+        storage.failForces(1);
+
+        assertThat(readFailure(log, 4 * RECORDS)).isInstanceOf(StorageException.class);
+    }
+
+    @Test
+    void aDiskWithReadErrorsInManyFilesGoesOffline() throws IOException {
+        for (int i = 0; i <= 16; i++) {
+            fixture.append(fixture.batch(1));
+            fixture.log().roll();
+        }
+        var log = fixture.log();
+        for (int i = 0; i <= 16; i++) {
+            storage.failReadsAt(file(i, SegmentFiles.LOG), 0);
+        }
+
+        for (int i = 0; i < 16; i++) {
+            assertIsRetriable(readFailure(log, i));
+        }
+        assertThatThrownBy(() -> LogFixture.bytes(log, 16, 17)).isInstanceOf(StorageException.class);
+    }
+}
