@@ -653,10 +653,17 @@ public final class Partition {
             int lastFetchedEpoch,
             boolean onlyFromLeader) {
         return read(
-                offset, maxBytes, atLeastOne, isolation, currentLeaderEpoch, lastFetchedEpoch, onlyFromLeader, false);
+                offset,
+                maxBytes,
+                atLeastOne,
+                isolation,
+                currentLeaderEpoch,
+                lastFetchedEpoch,
+                onlyFromLeader,
+                ReadMode.PLAIN);
     }
 
-    /// @param skipsEmpty whether the batches begin after those that compaction has emptied
+    /// The same in another mode than [ReadMode#PLAIN].
     public PartitionRead read(
             long offset,
             int maxBytes,
@@ -665,16 +672,9 @@ public final class Partition {
             int currentLeaderEpoch,
             int lastFetchedEpoch,
             boolean onlyFromLeader,
-            boolean skipsEmpty) {
+            ReadMode mode) {
         return reads.read(
-                offset,
-                maxBytes,
-                atLeastOne,
-                isolation,
-                currentLeaderEpoch,
-                lastFetchedEpoch,
-                onlyFromLeader,
-                skipsEmpty);
+                offset, maxBytes, atLeastOne, isolation, currentLeaderEpoch, lastFetchedEpoch, onlyFromLeader, mode);
     }
 
     /// NONE if this node leads and the asking side's leader epoch is this one or not given.

@@ -71,7 +71,7 @@ final class PartitionReads {
             int currentLeaderEpoch,
             int lastFetchedEpoch,
             boolean onlyFromLeader,
-            boolean skipsEmpty) {
+            ReadMode mode) {
         Role now = partition.role();
         Errors refused = checkReader(now, currentLeaderEpoch, onlyFromLeader);
         if (refused != Errors.NONE) {
@@ -79,7 +79,7 @@ final class PartitionReads {
         }
         try {
             PartitionRead parted = checkPosition(offset, lastFetchedEpoch, log.view());
-            return parted != null ? parted : readHere(offset, maxBytes, atLeastOne, isolation, skipsEmpty);
+            return parted != null ? parted : readHere(offset, maxBytes, atLeastOne, isolation, mode);
         } catch (StorageException e) {
             partition.services.onStorageFailure().accept(e);
             return new PartitionRead.Failed(Errors.KAFKA_STORAGE_ERROR, now.leaderId(), now.leaderEpoch());
@@ -109,7 +109,7 @@ final class PartitionReads {
                 return parted;
             }
             if (fetch.lastFetchedEpoch() == FollowerFetch.COMPARING) {
-                return readHere(fetch.offset(), maxBytes, atLeastOne, FetchIsolation.LOG_END, false);
+                return readHere(fetch.offset(), maxBytes, atLeastOne, FetchIsolation.LOG_END, ReadMode.PLAIN);
             }
             LeaderState state = ((Role.Leader) now).state();
             long confirmed = confirmedEnd(state, fetch, now.leaderEpoch());
@@ -150,7 +150,7 @@ final class PartitionReads {
                 .throttledLeaders()
                 .contains(partition.topicPartition().partition());
         if (!throttled) {
-            return readHere(fetch.offset(), maxBytes, atLeastOne, FetchIsolation.LOG_END, false);
+            return readHere(fetch.offset(), maxBytes, atLeastOne, FetchIsolation.LOG_END, ReadMode.PLAIN);
         }
         ReplicationThrottle throttle = partition.services.replication().leaderThrottle();
         if (!state.isInSync(fetch.brokerId()) && throttle.isExceeded()) {
@@ -164,7 +164,7 @@ final class PartitionReads {
                     RecordParts.EMPTY,
                     null);
         }
-        PartitionRead read = readHere(fetch.offset(), maxBytes, atLeastOne, FetchIsolation.LOG_END, false);
+        PartitionRead read = readHere(fetch.offset(), maxBytes, atLeastOne, FetchIsolation.LOG_END, ReadMode.PLAIN);
         if (read instanceof PartitionRead.Data data) {
             throttle.record(data.records().sizeInBytes());
         }
@@ -192,7 +192,7 @@ final class PartitionReads {
     }
 
     private PartitionRead readHere(
-            long offset, int maxBytes, boolean atLeastOne, FetchIsolation isolation, boolean skipsEmpty) {
+            long offset, int maxBytes, boolean atLeastOne, FetchIsolation isolation, ReadMode mode) {
         long committed = partition.highWatermark();
         LogView view = log.view();
         long stable = view.lastStableOffset(committed);
@@ -205,7 +205,7 @@ final class PartitionReads {
         if (offset >= upTo) {
             tail.wanted();
         } else {
-            records = readRecords(offset, maxBytes, upTo, atLeastOne, skipsEmpty);
+            records = readRecords(offset, maxBytes, upTo, atLeastOne, mode);
             if (records == null) {
                 LogView later = log.view();
                 if (offset >= partition.logStartOffset() && offset < later.localLogStartOffset()) {
@@ -214,7 +214,7 @@ final class PartitionReads {
                                     Errors.OFFSET_MOVED_TO_TIERED_STORAGE,
                                     partition.leaderId(),
                                     partition.leaderEpoch())
-                            : readTier(offset, maxBytes, upTo, atLeastOne, isolation, skipsEmpty);
+                            : readTier(offset, maxBytes, upTo, atLeastOne, isolation, mode);
                 }
                 return new PartitionRead.OutOfRange(partition.logStartOffset(), later.logEndOffset());
             }
@@ -228,8 +228,9 @@ final class PartitionReads {
 
     /// A topic that was compacted before it was tiered has empty batches there too.
     private PartitionRead readTier(
-            long offset, int maxBytes, long upTo, boolean atLeastOne, FetchIsolation isolation, boolean skipsEmpty) {
+            long offset, int maxBytes, long upTo, boolean atLeastOne, FetchIsolation isolation, ReadMode mode) {
         int epoch = partition.leaderEpoch();
+        boolean skipsEmpty = mode == ReadMode.SKIP_EMPTY;
         TierSkip known = skipsEmpty ? tierSkip : null;
         long from = known != null && known.applies(offset, upTo, epoch) ? known.next() : offset;
         while (from < log.view().localLogStartOffset() || from == offset) {
@@ -238,7 +239,7 @@ final class PartitionReads {
             PartitionRead.Data read = partition.tier().read(from, maxBytes, atLeastOne, isolation);
             if (read == null) {
                 long afterGap = Math.min(tierEnd, log.view().localLogStartOffset());
-                return readHere(Math.max(from, afterGap), maxBytes, atLeastOne, isolation, skipsEmpty);
+                return readHere(Math.max(from, afterGap), maxBytes, atLeastOne, isolation, mode);
             }
             long next = skipsEmpty ? TierSkip.endIfAllEmpty(read.records()) : -1;
             if (next <= from || next >= upTo) {
@@ -248,7 +249,7 @@ final class PartitionReads {
             tierSkip = new TierSkip(offset, next, epoch);
             from = next;
         }
-        return readHere(from, maxBytes, atLeastOne, isolation, true);
+        return readHere(from, maxBytes, atLeastOne, isolation, mode);
     }
 
     private List<AbortedTransaction> abortedIn(RecordBytes records, long offset, long upTo) {
@@ -265,8 +266,7 @@ final class PartitionReads {
     }
 
     /// Null if the offset has just been deleted.
-    private @Nullable RecordBytes readRecords(
-            long offset, int maxBytes, long upTo, boolean atLeastOne, boolean skipsEmpty) {
+    private @Nullable RecordBytes readRecords(long offset, int maxBytes, long upTo, boolean atLeastOne, ReadMode mode) {
         // Compaction and repair rewrite closed segments only, so the cache can be trusted for the active one only.
         if (offset >= tailMarks.from() && offset >= log.view().activeSegmentBaseOffset()) {
             RecordParts cached = tail.read(offset, maxBytes, upTo, atLeastOne);
@@ -274,9 +274,11 @@ final class PartitionReads {
                 return cached;
             }
         }
-        ReadOutcome outcome = skipsEmpty
-                ? log.readSkippingEmpty(offset, maxBytes, upTo, atLeastOne)
-                : log.read(offset, maxBytes, upTo, atLeastOne);
+        ReadOutcome outcome = switch (mode) {
+            case PLAIN -> log.read(offset, maxBytes, upTo, atLeastOne);
+            case SKIP_EMPTY -> log.readSkippingEmpty(offset, maxBytes, upTo, atLeastOne);
+            case VERIFIED -> log.readVerified(offset, maxBytes, upTo, atLeastOne);
+        };
         return switch (outcome) {
             case ReadOutcome.Slice(LogSlice slice) -> slice;
             case ReadOutcome.OutOfRange ignored -> null;

@@ -8,6 +8,7 @@ import io.moldau.broker.replica.FileReads;
 import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.PartitionRead;
 import io.moldau.broker.replica.PartitionRegistry;
+import io.moldau.broker.replica.ReadMode;
 import io.moldau.broker.replica.RecordParts;
 import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.Sendfile;
@@ -83,9 +84,8 @@ final class PendingFetch implements Runnable {
             return isFollower() || replicaId == PartitionClient.DEBUGGING_REPLICA_ID;
         }
 
-        /// KafkaJS repeats a fetch forever if the response has only batches without records.
-        boolean skipsEmptyBatches() {
-            return replicaId != PartitionClient.DEBUGGING_REPLICA_ID;
+        ReadMode clientMode() {
+            return replicaId == PartitionClient.DEBUGGING_REPLICA_ID ? ReadMode.VERIFIED : ReadMode.SKIP_EMPTY;
         }
     }
 
@@ -461,7 +461,7 @@ final class PendingFetch implements Runnable {
                 entry.currentLeaderEpoch,
                 entry.lastFetchedEpoch,
                 rack == null,
-                terms.skipsEmptyBatches());
+                terms.clientMode());
     }
 
     /// Partitions that gave records go to the end (KIP-74). Only the first to give any may exceed the limits, so each

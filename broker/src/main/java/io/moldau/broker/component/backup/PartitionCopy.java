@@ -33,9 +33,6 @@ final class PartitionCopy {
     private static final int FETCH_BYTES = 1 << 20;
     private static final int MAX_EMPTY_FETCHES = 120;
     private static final int MAX_CORRUPT_FETCHES = 15;
-    /// The leader verifies one of any four fetches that repeat an offset after a pause.
-    private static final int FETCHES_UNTIL_VERIFIED = 4;
-
     private static final long CORRUPT_RETRY_MS = 1_000;
     private static final int PAGE_PIECES = 32;
 
@@ -143,7 +140,7 @@ final class PartitionCopy {
                 .thenCompose(response -> {
                     try (response) {
                         take(response.as(FetchResponseData.class));
-                        // The leader verifies an offset that is fetched again later, and repairs it.
+                        // A batch can become corrupt after the leader has verified it. The next fetch finds that.
                         return corruptFetches > 0 ? context.steps().pause(CORRUPT_RETRY_MS) : Steps.MORE;
                     }
                 });
@@ -180,7 +177,7 @@ final class PartitionCopy {
         var batches = new RecordBatches(records);
         while (position < cut.getEndOffset()
                 && batches.tryNext() == RecordBatches.Step.BATCH
-                && isIntact(batches.batch())) {
+                && batches.batch().isCrcValid()) {
             if (!add(batches.batch())) {
                 return;
             }
@@ -193,14 +190,6 @@ final class PartitionCopy {
         if (emptyFetches > MAX_EMPTY_FETCHES) {
             throw failed("the leader returns no records");
         }
-    }
-
-    /// No checksum covers the leader epoch. One that is out of order may be right, as after a quorum recovery, so it
-    /// is accepted once the leader has verified it.
-    private boolean isIntact(RecordBatch batch) {
-        int epoch = batch.partitionLeaderEpoch();
-        boolean outOfOrder = epoch < lastEpoch || epoch > Math.max(lastEpoch, cut.getLeaderEpoch());
-        return batch.isCrcValid() && (!outOfOrder || corruptFetches >= FETCHES_UNTIL_VERIFIED);
     }
 
     /// @return false if the chain has begun again

@@ -7,6 +7,7 @@ import io.moldau.broker.peer.PartitionClient;
 import io.moldau.broker.request.RequestMetrics;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
+import io.moldau.log.PartitionLog;
 import io.moldau.metadata.partition.LeaderRecoveryState;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.testing.Await;
@@ -30,6 +31,8 @@ import io.moldau.wire.protocol.BufferRecords;
 import io.moldau.wire.protocol.HeapRecords;
 import io.moldau.wire.record.BatchBuilder;
 import io.moldau.wire.record.RecordBatch;
+import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -231,6 +234,25 @@ class FetchTest {
             client = new RawClient(node.address(), earlierRelease);
             assertThat(offsetsFrom(1, 1 << 20, -1)).containsExactly(1L, 2L);
         }
+    }
+
+    @Test
+    void aBackupGetsNoBatchWithACorruptLeaderEpoch() throws IOException {
+        produce(0, 10);
+        PartitionLog log = node.partition("t", 0).log();
+        long second = log.view().sizeInBytes();
+        produce(0, 10);
+        produce(0, 10);
+        log.roll();
+        try (var file = new RandomAccessFile(
+                log.directory().resolve("00000000000000000000.log").toFile(), "rw")) {
+            file.seek(second + RecordBatch.PARTITION_LEADER_EPOCH_OFFSET);
+            file.writeInt(1);
+        }
+
+        assertThat(offsetsFrom(0, 1 << 20, PartitionClient.DEBUGGING_REPLICA_ID))
+                .containsExactly(0L);
+        assertThat(log.damages()).singleElement().matches(it -> it.fromOffset() == 1);
     }
 
     private void appendEmptyBatch(long offset) {
