@@ -230,7 +230,9 @@ final class LogContent {
                     throw e;
                 }
                 if (again) {
-                    throw new CorruptLogException(e.getMessage() + ". " + CorruptLogException.REMEDY);
+                    throw new CorruptLogException(
+                            e.getMessage() + ". If the error was transient, restart the broker. Otherwise: "
+                                    + CorruptLogException.REMEDY);
                 }
                 LOG.warn("A log is loaded again after a read error: {}", e.getMessage());
             }

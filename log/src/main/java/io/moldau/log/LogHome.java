@@ -180,6 +180,15 @@ final class LogHome {
         return unlessOutOfDescriptors(e);
     }
 
+    /// As [#readFailed], but the log is copied again. A repair would mix the leader's records with divergent ones.
+    RuntimeException truncationCannotRead(IOException e) {
+        if (e instanceof DiskException disk && isBadSector(disk)) {
+            log.setOutdated(true);
+            return new ApiException(Errors.KAFKA_STORAGE_ERROR, e.getMessage() + ". The log will be copied again", e);
+        }
+        return unlessOutOfDescriptors(e);
+    }
+
     void checkOnline() {
         place.journal().checkOnline();
     }

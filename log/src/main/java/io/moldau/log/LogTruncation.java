@@ -91,7 +91,7 @@ final class LogTruncation {
             long below = endBelow(end);
             return below == end ? end : batchBaseAt(below);
         } catch (IOException e) {
-            throw home.readFailed(e);
+            throw home.truncationCannotRead(e);
         }
     }
 

@@ -229,8 +229,8 @@ public final class PartitionLog implements ScrubbedLog {
         return content.isRefusedWithKnownEnd();
     }
 
-    /// Whether it differs from the other replicas in dropped tombstones, or in the state of its transactions,
-    /// so that it must be copied again.
+    /// Whether it differs from the other replicas in dropped tombstones, in the state of its transactions or in
+    /// uncommitted records that it cannot read, so that it must be copied again.
     public boolean isOutdated() {
         return outdated || producers.hasMissedTransaction();
     }

@@ -270,7 +270,9 @@ public final class LogRenewal {
                 "Setting {} log aside, to copy it from the leader partition={} reason={}",
                 log.isOutdated() ? "an outdated" : "a corrupt",
                 partition,
-                log.isOutdated() ? "deleted keys or aborted records could otherwise come back" : log.refusal());
+                log.isOutdated()
+                        ? "it cannot be read to its end, or deleted keys or aborted records could come back"
+                        : log.refusal());
         giveUp(log);
         partitions.forget(partition);
         try {

@@ -1,11 +1,7 @@
 package io.moldau.log.dir;
 
-import io.moldau.log.storage.DiskException;
-import io.moldau.log.storage.LogFile;
+import io.moldau.log.storage.DiskCheck;
 import io.moldau.log.storage.LogStorage;
-import io.moldau.log.storage.OutOfDescriptorsException;
-import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,9 +15,6 @@ final class BadSectors {
 
     /// With read errors in more files since the start, the disk counts as failed even if it accepts writes.
     private static final int MAX_FILES = 16;
-
-    /// The broker's latency probe overwrites the same file. Nothing reads it.
-    private static final String PROBE_FILE = ".moldau-probe";
 
     private final LogStorage storage;
     private final Path directory;
@@ -41,13 +34,6 @@ final class BadSectors {
             LOG.error("More than {} files have had read errors path={}", MAX_FILES, directory);
             return false;
         }
-        try (LogFile probe = storage.open(directory.resolve(PROBE_FILE), LogStorage.Access.CREATE)) {
-            probe.write(ByteBuffer.allocate(Long.BYTES), 0);
-            probe.force();
-            return true;
-        } catch (IOException e) {
-            LOG.warn("A test write after a read error failed path={} cause={}", directory, e.toString());
-            return DiskException.isFull(e) || OutOfDescriptorsException.isCauseOf(e);
-        }
+        return DiskCheck.works(storage, directory);
     }
 }

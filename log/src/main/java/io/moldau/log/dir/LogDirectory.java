@@ -12,6 +12,7 @@ import io.moldau.log.recovery.OpeningState;
 import io.moldau.log.recovery.PartitionMetadataFile;
 import io.moldau.log.space.DirectorySpace;
 import io.moldau.log.space.SpaceLevel;
+import io.moldau.log.storage.DiskCheck;
 import io.moldau.log.storage.DiskException;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.OutOfDescriptorsException;
@@ -422,6 +423,14 @@ final class LogDirectory implements LogJournal {
     @Override
     public boolean isBadSector(DiskException cause) {
         return cause.isReadError() && isOnline() && badSectors.isIsolated(cause.file());
+    }
+
+    /// Goes offline if the disk fails a test after this read error.
+    boolean staysOnlineAfter(DiskException cause) {
+        if (isOnline() && !DiskCheck.works(storage, path)) {
+            fail("A read failed", cause);
+        }
+        return isOnline();
     }
 
     StorageException fail(String what, IOException cause) {

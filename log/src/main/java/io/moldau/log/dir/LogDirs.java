@@ -647,7 +647,7 @@ public final class LogDirs implements AutoCloseable {
         return corrupt;
     }
 
-    private LogDirectory directoryAt(Path path) {
+    LogDirectory directoryAt(Path path) {
         for (var directory : directories) {
             if (directory.path().equals(path)) {
                 return directory;

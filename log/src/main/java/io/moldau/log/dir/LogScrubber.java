@@ -12,6 +12,7 @@ import io.moldau.log.scrub.Mending;
 import io.moldau.log.scrub.SoundRecords;
 import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.storage.CorruptLogException;
+import io.moldau.log.storage.DiskException;
 import io.moldau.log.storage.StorageException;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -36,8 +37,11 @@ public final class LogScrubber {
     private static final Logger LOG = LoggerFactory.getLogger(LogScrubber.class);
     private static final long FIRST_RETRY_MS = 5_000;
     private static final long LAST_RETRY_MS = 600_000;
+    private static final long LASTING_READ_ERROR_MS = 120_000;
 
     private record Retry(int failures, long atMs) {}
+
+    private record Segment(TopicPartition partition, long baseOffset) {}
 
     private final LogDirs dirs;
     private final Time time;
@@ -45,6 +49,7 @@ public final class LogScrubber {
     private final RandomGenerator random;
     private final Deque<TopicPartition> left = new ArrayDeque<>();
     private final Map<TopicPartition, Retry> retries = new HashMap<>();
+    private final Map<Segment, Long> unreadableSince = new HashMap<>();
     private final Set<TopicPartition> suspects = ConcurrentHashMap.newKeySet();
     private long passBeganMs;
     private boolean begun;
@@ -92,6 +97,7 @@ public final class LogScrubber {
             var log = dirs.get(partition);
             return log == null || log.damages().isEmpty();
         });
+        unreadableSince.keySet().removeIf(segment -> !retries.containsKey(segment.partition()));
         return false;
     }
 
@@ -108,42 +114,71 @@ public final class LogScrubber {
     }
 
     private void mend(PartitionLog log, Damage damage, SoundRecords source, CleaningPace pace) {
+        Mending.Swap swap = (seen, old, repaired, restored) -> {
+            compactAgainFrom(log, seen, damage);
+            return log.replaceRepaired(seen, old, repaired, restored);
+        };
+        var repair = new Mending(log, swap, log.config().indexIntervalBytes(), source, pace);
         try {
             if (damage.segment() >= log.view().activeSegmentBaseOffset()) {
                 log.roll();
             }
-            Mending.Swap swap = (seen, old, repaired, restored) -> {
-                compactAgainFrom(log, seen, damage);
-                return log.replaceRepaired(seen, old, repaired, restored);
-            };
-            switch (new Mending(log, swap, log.config().indexIntervalBytes(), source, pace).mend(damage)) {
-                case MENDED -> {
-                    retries.remove(log.topicPartition());
-                    dirs.cleaner().repaired(log);
-                    LOG.info(
-                            "Repaired a corrupt segment partition={} offsets={} file={}",
-                            log.topicPartition(),
-                            damage.ofRecords() ? damage.fromOffset() + "-" + damage.toOffset() : "all",
-                            damage.what());
-                    metrics.mended(log.topicPartition());
-                }
-                case NOT_TO_BE_HAD -> {
-                    log.hopeless(damage, true);
-                    later(log, "no other in-sync replica could supply them");
-                }
+            switch (repair.mend(damage)) {
+                case MENDED -> repaired(log, damage);
+                case NOT_TO_BE_HAD ->
+                    notSupplied(log, damage, repair.readError(), true, "no other in-sync replica could supply them");
                 case LATER -> later(log, "the log changed meanwhile");
             }
         } catch (ApiException e) {
             // A replica that may have the records could not be asked.
-            log.hopeless(damage, false);
-            later(log, String.valueOf(e.getMessage()));
+            notSupplied(log, damage, repair.readError(), false, String.valueOf(e.getMessage()));
         } catch (CorruptLogException e) {
             later(log, String.valueOf(e.getMessage()));
         } catch (StorageException e) {
             later(log, "its log directory failed");
         } catch (IOException e) {
-            later(log, e.toString());
+            if (e instanceof DiskException disk && disk.isReadError()) {
+                notSupplied(log, damage, disk, false, String.valueOf(e.getMessage()));
+            } else {
+                later(log, e.toString());
+            }
         }
+    }
+
+    private void repaired(PartitionLog log, Damage damage) {
+        retries.remove(log.topicPartition());
+        unreadableSince.remove(new Segment(log.topicPartition(), damage.segment()));
+        dirs.cleaner().repaired(log);
+        LOG.info(
+                "Repaired a corrupt segment partition={} offsets={} file={}",
+                log.topicPartition(),
+                damage.ofRecords() ? damage.fromOffset() + "-" + damage.toOffset() : "all",
+                damage.what());
+        metrics.mended(log.topicPartition());
+    }
+
+    /// @param readError null if the attempt found only wrong bytes
+    /// @param allAsked whether every replica that may have the records has responded
+    private void notSupplied(
+            PartitionLog log, Damage damage, @Nullable DiskException readError, boolean allAsked, String reason) {
+        var before = retries.get(log.topicPartition());
+        if (readError != null && !dirs.directoryAt(log.logDir()).staysOnlineAfter(readError)) {
+            later(log, "its log directory failed");
+            return;
+        }
+        if (before != null && damage.ofRecords() && damage.toOffset() > log.highWatermark()) {
+            // No follower can fetch past them, so the partition commits nothing while this replica leads.
+            log.setOutdated(true);
+        }
+        // Readers skip records that count as lost, so a read error has to last.
+        log.hopeless(damage, allAsked && (readError == null || hasLasted(log, damage)));
+        later(log, reason);
+    }
+
+    private boolean hasLasted(PartitionLog log, Damage damage) {
+        long nowMs = time.milliseconds();
+        long sinceMs = unreadableSince.computeIfAbsent(new Segment(log.topicPartition(), damage.segment()), _ -> nowMs);
+        return nowMs - sinceMs >= LASTING_READ_ERROR_MS;
     }
 
     /// The source may still have values that later records here have replaced. The next compaction must read those

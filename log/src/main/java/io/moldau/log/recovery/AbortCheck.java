@@ -4,6 +4,7 @@ import io.moldau.log.segment.FilePayload;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.TransactionIndex;
 import io.moldau.log.storage.DerivedFiles;
+import io.moldau.log.storage.LogStorage;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,13 +22,15 @@ final class AbortCheck {
     /// Each takes about five random reads, and a start waits for those of every log.
     private static final int MAX_ENTRIES = 16;
 
+    private final LogStorage storage;
     private final List<LogSegment> segments;
     private final OpeningState known;
     private final long fromOffset;
     private final ByteBuffer scratch;
 
     /// @param segments at least one
-    AbortCheck(List<LogSegment> segments, OpeningState known, ByteBuffer scratch) {
+    AbortCheck(LogStorage storage, List<LogSegment> segments, OpeningState known, ByteBuffer scratch) {
+        this.storage = storage;
         this.segments = segments;
         this.known = known;
         this.fromOffset = Math.max(known.logStartOffset(), segments.getFirst().baseOffset());
@@ -40,7 +43,7 @@ final class AbortCheck {
             LogSegment segment = segments.get(i);
             // An entry beyond the segment is from before a truncation.
             long endOffset = i + 1 < segments.size() ? segments.get(i + 1).baseOffset() : Long.MAX_VALUE;
-            if (!DerivedFiles.read(() -> segment.transactionIndexIsSound(endOffset), false)) {
+            if (!Boolean.TRUE.equals(DerivedFiles.read(storage, () -> segment.transactionIndexIsSound(endOffset)))) {
                 LOG.warn(
                         "Corrupt transaction index, rebuilding it file={}",
                         segment.transactionIndex().path());

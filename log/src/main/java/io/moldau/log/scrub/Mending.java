@@ -13,6 +13,7 @@ import io.moldau.wire.record.RecordBatch;
 import io.moldau.wire.record.RecordBatches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /// Writes a damaged segment anew: what is sound of it, and for the rest what another replica has. The new segment takes
 /// the old one's place in one step, so that a crash at any time leaves one of them; indexes are made again with it.
@@ -46,6 +47,7 @@ public final class Mending {
     private final ByteBuffer checking = ByteBuffer.allocateDirect(CHUNK);
     private final ByteBuffer copy = ByteBuffer.allocateDirect(CHUNK);
     private LeaderEpochHistory restored = LeaderEpochHistory.EMPTY;
+    private @Nullable DiskException readError;
 
     public Mending(SegmentedLog log, Swap swap, int indexIntervalBytes, SoundRecords source, CleaningPace pace) {
         this.log = log;
@@ -71,6 +73,11 @@ public final class Mending {
             }
             return Outcome.LATER;
         }
+    }
+
+    /// Not null if records had to be fetched after a read error, which may be transient.
+    public @Nullable DiskException readError() {
+        return readError;
     }
 
     private Outcome mend(SegmentSet view, LogSegment segment, long endOffset) throws IOException {
@@ -143,6 +150,7 @@ public final class Mending {
             if (damage == null) {
                 return Outcome.MENDED;
             }
+            readError = check.readError();
             try {
                 long fetchedUpTo = fetch(damage, view.localLogStartOffset(), mended);
                 if (fetchedUpTo == NOT_FETCHED) {

@@ -175,6 +175,12 @@ public final class SegmentCheck {
         return damage;
     }
 
+    /// The last one that was treated as corruption, null if there was none.
+    @Nullable
+    DiskException readError() {
+        return readError;
+    }
+
     /// Goes on behind the damage.
     public void skip() {
         var skipped = damage;

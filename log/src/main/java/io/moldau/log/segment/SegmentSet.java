@@ -57,9 +57,7 @@ public record SegmentSet(
     public byte @Nullable [] producerSnapshotBefore(int index) throws IOException {
         Path file = SegmentFiles.path(directory, segments.get(index).baseOffset(), SegmentFiles.PRODUCER_SNAPSHOT);
         try {
-            return storage.exists(file)
-                    ? DerivedFiles.<byte @Nullable []>read(() -> storage.readAll(file), null)
-                    : null;
+            return storage.exists(file) ? DerivedFiles.read(storage, () -> storage.readAll(file)) : null;
         } catch (NoSuchFileException e) {
             // It went with its segment just now.
             return null;

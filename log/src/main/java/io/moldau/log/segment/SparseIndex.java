@@ -91,8 +91,11 @@ final class SparseIndex {
         if (!storage.exists(path)) {
             return false;
         }
-        // Unlike an empty index, an incomplete entry is corrupt.
-        var content = ByteBuffer.wrap(DerivedFiles.read(() -> storage.readAll(path), new byte[1]));
+        byte[] bytes = DerivedFiles.read(storage, () -> storage.readAll(path));
+        if (bytes == null) {
+            return false;
+        }
+        var content = ByteBuffer.wrap(bytes);
         int size = content.remaining() / entryBytes;
         if (content.remaining() % entryBytes != 0) {
             return false;
@@ -133,7 +136,7 @@ final class SparseIndex {
     @Nullable
     Entry peekLast() throws IOException {
         int n = peekCount();
-        return n <= 0 ? null : DerivedFiles.<@Nullable Entry>read(() -> entryAt(Entries.inFile(n), n - 1), null);
+        return n <= 0 ? null : DerivedFiles.read(storage, () -> entryAt(Entries.inFile(n), n - 1));
     }
 
     /// The last entry in the file whose key is at most `key`, without loading the rest. To be
@@ -141,7 +144,7 @@ final class SparseIndex {
     @Nullable
     Entry peekFloor(long key) throws IOException {
         int n = peekCount();
-        return n <= 0 ? null : DerivedFiles.<@Nullable Entry>read(() -> floorEntry(Entries.inFile(n), n, key), null);
+        return n <= 0 ? null : DerivedFiles.read(storage, () -> floorEntry(Entries.inFile(n), n, key));
     }
 
     /// Forgets every entry; the file is emptied by the next [#write].

@@ -2,12 +2,13 @@ package io.moldau.log.storage;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Reads the files that can be rebuilt from a log's records: indexes, producer snapshots and the leader epoch
-/// checkpoint. One with a bad sector is treated as corrupt. If the whole disk has failed, so will the rebuild.
+/// checkpoint. One with a bad sector is treated as corrupt.
 public final class DerivedFiles {
 
     private static final Logger LOG = LoggerFactory.getLogger(DerivedFiles.class);
@@ -17,29 +18,35 @@ public final class DerivedFiles {
 
     /// A read of one such file.
     @FunctionalInterface
-    public interface Read<T extends @Nullable Object> {
+    public interface Read<T> {
+        @Nullable
         T run() throws IOException;
     }
 
     private DerivedFiles() {}
 
-    /// @param ifUnreadable the result for a file with a bad sector
-    public static <T extends @Nullable Object> T read(Read<T> read, T ifUnreadable) throws IOException {
+    /// @return null if the file has a bad sector
+    /// @throws DiskException if the whole disk is failing
+    public static <T> @Nullable T read(LogStorage storage, Read<T> read) throws IOException {
         for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
             try {
                 return read.run();
             } catch (DiskException e) {
                 e.throwUnlessReadError();
+                // Before and after the last attempt, since an outage may begin or end at any time.
+                if (!DiskCheck.works(storage, LogStorage.parent(LogStorage.parent(e.file())))) {
+                    throw e;
+                }
                 if (attempt == ATTEMPTS) {
                     LOG.warn("A file cannot be read, and is treated as corrupt: {}", e.getMessage());
                 }
             }
         }
-        return ifUnreadable;
+        return null;
     }
 
     /// The content of a file that is corrupt when it is empty; no bytes if it has a bad sector.
     public static byte[] readAll(LogStorage storage, Path file) throws IOException {
-        return read(() -> storage.readAll(file), new byte[0]);
+        return Objects.requireNonNullElse(read(storage, () -> storage.readAll(file)), new byte[0]);
     }
 }

@@ -75,6 +75,11 @@ public interface LogStorage {
 
     byte[] readAll(Path path) throws IOException;
 
+    /// Reads the start of a file and discards it, to test the disk. Bypasses the page cache where that is possible.
+    default void readFromDevice(Path path) throws IOException {
+        readAll(path);
+    }
+
     /// Takes an exclusive lock that other processes see, until the returned handle is closed.
     ///
     /// @throws IOException if another process or another opener in this one holds it

@@ -1,5 +1,6 @@
 package io.moldau.log.storage;
 
+import com.sun.nio.file.ExtendedOpenOption;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -200,6 +201,24 @@ public final class NioLogStorage implements LogStorage {
             throw e;
         } catch (IOException e) {
             throw new DiskException(path, "read", e);
+        }
+    }
+
+    @Override
+    public void readFromDevice(Path path) throws IOException {
+        long block;
+        FileChannel channel;
+        try {
+            block = Files.getFileStore(path).getBlockSize();
+            channel = FileChannel.open(path, StandardOpenOption.READ, ExtendedOpenOption.DIRECT);
+        } catch (IOException | UnsupportedOperationException _) {
+            // Not every file system has direct I/O. Any other cause fails this read too.
+            readAll(path);
+            return;
+        }
+        try (channel;
+                var arena = Arena.ofConfined()) {
+            channel.read(arena.allocate(block, block).asByteBuffer(), 0);
         }
     }
 

@@ -12,6 +12,10 @@ import io.moldau.log.PartitionLog;
 import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.dir.LogDirState;
 import io.moldau.log.segment.SegmentFiles;
+import io.moldau.log.storage.DerivedFiles;
+import io.moldau.log.storage.DiskCheck;
+import io.moldau.log.storage.DiskException;
+import io.moldau.log.storage.NioLogStorage;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.log.storage.StorageException;
 import io.moldau.testing.MockTime;
@@ -20,9 +24,9 @@ import io.moldau.testing.StagesFaults;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -55,6 +59,7 @@ class BadSectorTest {
             fixture.log().roll();
             fixture.append(fixture.batch(1));
         }
+        fixture.log().setHighWatermark(END);
         fixture.dirs().close();
         return fixture.reopen();
     }
@@ -62,6 +67,11 @@ class BadSectorTest {
     private void failHeaderOf(int batch, int reads) throws IOException {
         Path segment = file(0, SegmentFiles.LOG);
         storage.failReadsAt(segment, storage.size(segment) / BATCHES * batch, reads);
+    }
+
+    private void repairWithoutAReplica() {
+        assertThat(fixture.dirs().scrubber().mendNext((_, _, _) -> null, CleaningPace.UNBOUNDED))
+                .isTrue();
     }
 
     private static Throwable readFailure(PartitionLog log, long offset) {
@@ -107,19 +117,20 @@ class BadSectorTest {
             damaged.fixture.dirs().checkpoint();
             damaged.storage.killProcess();
         }
-        var before = damaged.storage.files(DamagedLog.PARTITION);
-        List<String> names = before.keySet().stream()
-                .filter(name -> before.get(name).length > 0)
+        var files = damaged.storage.files(DamagedLog.PARTITION).entrySet().stream()
+                .filter(file -> file.getValue().length > 0)
                 .toList();
-        String name = names.get(random.nextInt(names.size()));
-        damaged.storage.failReadsAt(DamagedLog.PARTITION.resolve(name), random.nextInt(before.get(name).length));
+        var chosen = files.get(random.nextInt(files.size()));
+        String name = chosen.getKey();
+        int size = chosen.getValue().length;
+        damaged.storage.failReadsAt(DamagedLog.PARTITION.resolve(name), random.nextInt(size));
 
         var log = damaged.fixture.reopen();
         damaged.refused();
 
         assertIsOnline(damaged.fixture);
         if (name.endsWith(SegmentFiles.LOG)) {
-            assertThat(damaged.storage.size(DamagedLog.PARTITION.resolve(name))).isEqualTo(before.get(name).length);
+            assertThat(damaged.storage.size(DamagedLog.PARTITION.resolve(name))).isEqualTo(size);
         } else if (!name.equals("partition.metadata")) {
             assertThat(log.refusal()).as(name).isNull();
             assertThat(damaged.refused()).as(name).isEmpty();
@@ -135,10 +146,13 @@ class BadSectorTest {
         assertIsRetriable(readFailure(log, batch * RECORDS));
         assertIsRetriable(readFailure(log, batch * RECORDS));
 
-        assertThat(fixture.dirs().scrubber().mendNext((_, _, _) -> null, CleaningPace.UNBOUNDED))
-                .isTrue();
+        repairWithoutAReplica();
+        assertIsRetriable(readFailure(log, batch * RECORDS));
+        time.advanceMillis(120_000);
+        repairWithoutAReplica();
 
         assertThat(log.damages()).singleElement().matches(Damage::hopeless);
+        assertThat(log.isOutdated()).isFalse();
         assertThat(readFailure(log, batch * RECORDS))
                 .hasMessageContaining("continue from offset " + (batch + 1) * RECORDS);
         for (int other = 0; other < BATCHES; other++) {
@@ -156,8 +170,7 @@ class BadSectorTest {
         assertIsRetriable(readFailure(log, 4 * RECORDS));
 
         assertThat(readFailure(log, 4 * RECORDS)).isNull();
-        assertThat(fixture.dirs().scrubber().mendNext((_, _, _) -> null, CleaningPace.UNBOUNDED))
-                .isTrue();
+        repairWithoutAReplica();
         assertThat(log.damages()).isEmpty();
     }
 
@@ -227,18 +240,81 @@ class BadSectorTest {
     }
 
     @Test
-    void aTruncationWaitsForTheRepair() throws IOException {
+    void aLogThatCannotBeTruncatedIsCopiedAgainAndNotRepaired() throws IOException {
         var log = restartedLog(true);
-        ByteBuffer intact = LogFixture.bytes(log, 3 * RECORDS, 5 * RECORDS);
+        log.open();
         failHeaderOf(4, Integer.MAX_VALUE);
 
         assertIsRetriable(catchThrowable(() -> log.truncateTo(5 * RECORDS)));
-        assertThat(log.logEndOffset()).isEqualTo(END + 1);
-        assertThat(fixture.dirs().scrubber().mendNext((_, _, _) -> intact.duplicate(), CleaningPace.UNBOUNDED))
-                .isTrue();
-        log.truncateTo(5 * RECORDS);
 
-        assertThat(LogFixture.batches(log)).hasSize(5);
+        assertThat(log.logEndOffset()).isEqualTo(END + 1);
+        assertThat(log.isOutdated()).isTrue();
+        assertThat(log.damages()).isEmpty();
+    }
+
+    @Test
+    void aLogWhoseUncommittedRecordsCannotBeRepairedIsCopiedAgain() throws IOException {
+        var log = restartedLog(true);
+        log.open();
+        log.setHighWatermark(2 * RECORDS);
+        failHeaderOf(4, Integer.MAX_VALUE);
+        assertIsRetriable(readFailure(log, 4 * RECORDS));
+        assertIsRetriable(readFailure(log, 4 * RECORDS));
+
+        repairWithoutAReplica();
+        assertThat(log.isOutdated()).isFalse();
+        time.advanceMillis(5_000);
+        repairWithoutAReplica();
+
+        assertThat(log.isOutdated()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDiskThatFailsAllReadsGoesOffline(boolean open) throws IOException {
+        var log = restartedLog(true);
+        if (open) {
+            log.open();
+        }
+        var files = storage.files(DamagedLog.PARTITION).keySet();
+        storage.failAllReads(true);
+
+        assertThat(readFailure(log, 0)).isInstanceOf(StorageException.class);
+
+        assertThat(log.refusal()).isNull();
+        assertThat(storage.files(DamagedLog.PARTITION).keySet()).isEqualTo(files);
+    }
+
+    @Test
+    void aDiskThatFailsAllReadsDuringARepairGoesOfflineAndNoRecordCountsAsLost() throws IOException {
+        var log = restartedLog(true);
+        log.open();
+        failHeaderOf(4, Integer.MAX_VALUE);
+        assertIsRetriable(readFailure(log, 4 * RECORDS));
+        storage.failAllReads(true);
+
+        repairWithoutAReplica();
+
+        assertThat(fixture.dirs().directories()).singleElement().isInstanceOf(LogDirState.Offline.class);
+        assertThat(log.damages()).noneMatch(Damage::hopeless);
+    }
+
+    @Test
+    void noSnapshotCountsAsCorruptWhileAllReadsFail() {
+        fixture.append(fixture.producerBatch(9, 0, 0, 1, true));
+        fixture.dirs().close();
+        storage.failAllReads(true);
+
+        assertThatThrownBy(() -> DerivedFiles.readAll(storage, file(1, SegmentFiles.PRODUCER_SNAPSHOT)))
+                .isInstanceOf(DiskException.class);
+    }
+
+    @Test
+    void theDiskCheckWorksOnRealFiles(@TempDir Path directory) {
+        var real = new NioLogStorage();
+
+        assertThat(DiskCheck.works(real, directory)).isTrue();
+        assertThat(DiskCheck.works(real, directory.resolve("missing"))).isFalse();
     }
 
     @Test

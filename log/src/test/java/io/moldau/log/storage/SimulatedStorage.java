@@ -112,6 +112,7 @@ public final class SimulatedStorage implements LogStorage {
     private int forcesUntilFailure = -1;
     private int writesUntilFailure = -1;
     private int failedForces;
+    private boolean allReadsFail;
     private int forces;
     private long bytesRead;
     private int stepsUntilCrash = -1;
@@ -251,6 +252,11 @@ public final class SimulatedStorage implements LogStorage {
     public synchronized void failReadsAt(Path path, long position, int count) throws IOException {
         file(path).badByte = position;
         file(path).failingReads = count;
+    }
+
+    /// Fails every read of every file, while writes succeed.
+    public synchronized void failAllReads(boolean fail) {
+        allReadsFail = fail;
     }
 
     /// Replaces a file behind the log's back.
@@ -424,7 +430,7 @@ public final class SimulatedStorage implements LogStorage {
     @Override
     public synchronized byte[] readAll(Path path) throws IOException {
         var file = file(path);
-        if (file.badByte >= 0 && file.badByte < file.size && file.failingReads-- > 0) {
+        if (allReadsFail || (file.badByte >= 0 && file.badByte < file.size && file.failingReads-- > 0)) {
             throw new DiskException(path, "read", new IOException("Input/output error"));
         }
         return Arrays.copyOf(file.bytes, file.size);
@@ -507,7 +513,8 @@ public final class SimulatedStorage implements LogStorage {
             synchronized (SimulatedStorage.this) {
                 checkAlive();
                 int count = (int) Math.clamp(node.size - position, 0, target.remaining());
-                if (node.badByte >= position && node.badByte < position + count && node.failingReads-- > 0) {
+                if (allReadsFail
+                        || (node.badByte >= position && node.badByte < position + count && node.failingReads-- > 0)) {
                     throw new DiskException(path, "read", new IOException("Input/output error"));
                 }
                 target.put(node.bytes, (int) Math.min(position, node.size), count);

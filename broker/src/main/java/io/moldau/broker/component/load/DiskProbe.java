@@ -1,6 +1,7 @@
 package io.moldau.broker.component.load;
 
 import io.moldau.common.time.Time;
+import io.moldau.log.storage.DiskCheck;
 import io.moldau.log.storage.LogFile;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
@@ -18,7 +19,7 @@ final class DiskProbe {
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskProbe.class);
 
-    static final String FILE_NAME = ".moldau-probe";
+    static final String FILE_NAME = DiskCheck.FILE_NAME;
 
     /// The fastest of so many attempts counts, because a busy machine delays single ones.
     private static final int ATTEMPTS = 3;
