@@ -657,8 +657,8 @@ public final class PartitionLog implements ScrubbedLog {
         return retention.held();
     }
 
-    /// Whether offsets may be missing between the log's batches.
-    boolean mayHaveGaps() {
+    @Override
+    public boolean mayHaveGaps() {
         return home.place().journal().mayHaveGaps(this);
     }
 

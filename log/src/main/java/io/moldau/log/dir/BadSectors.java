@@ -5,6 +5,7 @@ import io.moldau.log.storage.LogStorage;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,10 +20,21 @@ final class BadSectors {
     private final LogStorage storage;
     private final Path directory;
     private final Set<Path> files = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger repairs = new AtomicInteger();
 
     BadSectors(LogStorage storage, Path directory) {
         this.storage = storage;
         this.directory = directory;
+    }
+
+    /// Whether the disk still works after unreadable records were copied from another replica. Repairs are counted as
+    /// well, because the new file has the old one's name and may be unreadable again.
+    boolean isIsolatedAfterRepair() {
+        if (repairs.incrementAndGet() > MAX_FILES) {
+            LOG.error("More than {} segments were repaired after read errors path={}", MAX_FILES, directory);
+            return false;
+        }
+        return DiskCheck.works(storage, directory);
     }
 
     /// Whether the disk still works after a read error in that file. Blocks for an fsync.

@@ -433,6 +433,13 @@ final class LogDirectory implements LogJournal {
         return isOnline();
     }
 
+    /// Goes offline if that was one repair too many, or the disk fails a test.
+    void repairedAfter(DiskException cause) {
+        if (isOnline() && !badSectors.isIsolatedAfterRepair()) {
+            fail("A read failed", cause);
+        }
+    }
+
     StorageException fail(String what, IOException cause) {
         var offline = new LogDirState.Offline(path, cause);
         if (goOffline(offline)) {

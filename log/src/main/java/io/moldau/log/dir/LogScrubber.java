@@ -124,7 +124,7 @@ public final class LogScrubber {
                 log.roll();
             }
             switch (repair.mend(damage)) {
-                case MENDED -> repaired(log, damage);
+                case MENDED -> repaired(log, damage, repair.readError());
                 case NOT_TO_BE_HAD ->
                     notSupplied(log, damage, repair.readError(), true, "no other in-sync replica could supply them");
                 case LATER -> later(log, "the log changed meanwhile");
@@ -145,7 +145,7 @@ public final class LogScrubber {
         }
     }
 
-    private void repaired(PartitionLog log, Damage damage) {
+    private void repaired(PartitionLog log, Damage damage, @Nullable DiskException readError) {
         retries.remove(log.topicPartition());
         unreadableSince.remove(new Segment(log.topicPartition(), damage.segment()));
         dirs.cleaner().repaired(log);
@@ -155,6 +155,9 @@ public final class LogScrubber {
                 damage.ofRecords() ? damage.fromOffset() + "-" + damage.toOffset() : "all",
                 damage.what());
         metrics.mended(log.topicPartition());
+        if (readError != null) {
+            dirs.directoryAt(log.logDir()).repairedAfter(readError);
+        }
     }
 
     /// @param readError null if the attempt found only wrong bytes

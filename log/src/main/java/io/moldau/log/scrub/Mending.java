@@ -1,5 +1,7 @@
 package io.moldau.log.scrub;
 
+import io.moldau.common.ApiException;
+import io.moldau.common.Errors;
 import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.log.producer.CompletedTransaction;
@@ -152,7 +154,12 @@ public final class Mending {
             }
             readError = check.readError();
             try {
-                long fetchedUpTo = fetch(damage, view.localLogStartOffset(), mended);
+                long fetchedUpTo = fetch(damage, view, mended);
+                if (fetchedUpTo == NOT_FETCHED && check.hasGivenUp()) {
+                    // Readers would skip records that nobody has tried to read.
+                    throw new ApiException(
+                            Errors.KAFKA_STORAGE_ERROR, "the segment has too many bad sectors. Restore the file");
+                }
                 if (fetchedUpTo == NOT_FETCHED) {
                     return Outcome.NOT_TO_BE_HAD;
                 }
@@ -199,9 +206,26 @@ public final class Mending {
         }
     }
 
-    /// @param logStartOffset no replica serves the records below it, and no reader needs them
+    /// A log that has diverged must not get the leader's batches: their epoch would hide the divergence for good.
+    private void requireSameHistory(SegmentSet view, Damage damage, RecordBatch batch) {
+        int epoch = batch.partitionLeaderEpoch();
+        int local = view.leaderEpochs().epochForOffset(batch.baseOffset());
+        // A follower records the start of an epoch late if compaction had removed its first batches.
+        boolean mayHaveBegunEarlier = log.mayHaveGaps()
+                && batch.baseOffset() < view.lastStableOffset()
+                && epoch <= view.leaderEpochs().epochForOffset(damage.toOffset());
+        if (local >= 0 && epoch != local && !mayHaveBegunEarlier) {
+            throw new ApiException(
+                    Errors.KAFKA_STORAGE_ERROR,
+                    "offset " + batch.baseOffset() + " has leader epoch " + local + " here and " + epoch
+                            + " on the other replica");
+        }
+    }
+
     /// @return the offset after the last batch that the source has there
-    private long fetch(Damage damage, long logStartOffset, LogSegment repaired) throws IOException {
+    private long fetch(Damage damage, SegmentSet view, LogSegment repaired) throws IOException {
+        // No replica serves the records below it, and no reader needs them.
+        long logStartOffset = view.localLogStartOffset();
         long next = damage.fromOffset();
         while (Math.max(next, logStartOffset) < damage.toOffset()) {
             var fetched = source.fetch(log, Math.max(next, logStartOffset), damage.toOffset());
@@ -219,6 +243,7 @@ public final class Mending {
                 if (batch.baseOffset() < next) {
                     return NOT_FETCHED;
                 }
+                requireSameHistory(view, damage, batch);
                 repaired.index(batch, position, indexIntervalBytes);
                 if (batch.partitionLeaderEpoch() >= 0) {
                     restored = restored.assign(batch.partitionLeaderEpoch(), batch.baseOffset());

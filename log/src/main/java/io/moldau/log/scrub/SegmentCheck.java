@@ -181,6 +181,11 @@ public final class SegmentCheck {
         return readError;
     }
 
+    /// Whether so many reads have failed that the rest of the segment counts as unreadable without an attempt.
+    boolean hasGivenUp() {
+        return failedReads >= MAX_FAILED_READS;
+    }
+
     /// Goes on behind the damage.
     public void skip() {
         var skipped = damage;
@@ -442,34 +447,39 @@ public final class SegmentCheck {
             return true;
         }
         buffer.clear().limit(Math.min(buffer.capacity(), Math.max(wanted, bounds.size() - position)));
-        if (failedReads < MAX_FAILED_READS && !tryRead(position)) {
-            readUpToBadPage(position);
-        }
+        DiskException failure = hasGivenUp() || tryRead(position) == null ? null : readUpToBadPage(position);
         buffer.flip();
         bufferStart = position;
+        // A bad sector among the bytes that were only read ahead does not count.
+        if (failure != null && buffer.limit() < wanted) {
+            noteReadError(failure);
+            failedReads++;
+        }
         return buffer.limit() >= wanted;
     }
 
-    private void readUpToBadPage(int position) throws IOException {
+    private @Nullable DiskException readUpToBadPage(int position) throws IOException {
         int end = buffer.limit();
         for (int done = 0; done < end; done = buffer.position()) {
             int pageEnd = Math.min(end, done + PAGE_BYTES - (position + done) % PAGE_BYTES);
             buffer.limit(pageEnd).position(done);
-            if (!tryRead(position + done) || buffer.hasRemaining()) {
+            DiskException failure = tryRead(position + done);
+            if (failure != null || buffer.hasRemaining()) {
                 buffer.position(done);
-                failedReads++;
-                return;
+                return failure;
             }
         }
+        return null;
     }
 
-    private boolean tryRead(int position) throws IOException {
+    /// @return the read error, null if there was none
+    private @Nullable DiskException tryRead(int position) throws IOException {
         try {
             segment.file().read(buffer, position);
-            return true;
+            return null;
         } catch (DiskException e) {
-            noteReadError(e);
-            return false;
+            e.throwUnlessReadError();
+            return e;
         }
     }
 

@@ -17,6 +17,11 @@ public interface SegmentedLog {
     @Nullable
     SegmentSet pinSegments();
 
+    /// Whether offsets may be missing between the log's batches.
+    default boolean mayHaveGaps() {
+        return true;
+    }
+
     /// A segment to write to. It is no part of the log until [#replace].
     LogSegment createCleaned(long baseOffset) throws IOException;
 

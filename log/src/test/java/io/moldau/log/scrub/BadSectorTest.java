@@ -21,6 +21,7 @@ import io.moldau.log.storage.StorageException;
 import io.moldau.testing.MockTime;
 import io.moldau.testing.Seeds;
 import io.moldau.testing.StagesFaults;
+import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -250,6 +251,51 @@ class BadSectorTest {
         assertThat(log.logEndOffset()).isEqualTo(END + 1);
         assertThat(log.isOutdated()).isTrue();
         assertThat(log.damages()).isEmpty();
+    }
+
+    @Test
+    void oneInTheTruncatedRecordsDoesNotFailTheTruncation() throws IOException {
+        var log = restartedLog(true);
+        log.open();
+        failHeaderOf(4, Integer.MAX_VALUE);
+
+        log.truncateTo(2 * RECORDS);
+
+        assertThat(LogFixture.batches(log)).hasSize(2);
+        assertThat(log.isOutdated()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, END})
+    void aDivergentLogIsNotRepairedWithTheRecordsOfALaterLeader(int highWatermark) throws IOException {
+        var log = restartedLog(true);
+        ByteBuffer ofLeader = LogFixture.bytes(log, 3 * RECORDS, 5 * RECORDS);
+        ofLeader.putInt(RecordBatch.PARTITION_LEADER_EPOCH_OFFSET, LogFixture.EPOCH + 1);
+        log.setHighWatermark(highWatermark);
+        failHeaderOf(4, Integer.MAX_VALUE);
+        var scrubber = fixture.dirs().scrubber();
+        assertThat(scrubber.scrubNext(CleaningPace.UNBOUNDED, 1)).isTrue();
+
+        assertThat(scrubber.mendNext((_, _, _) -> ofLeader.duplicate(), CleaningPace.UNBOUNDED))
+                .isTrue();
+
+        assertThat(log.leaderEpochs().latestEpoch()).isEqualTo(LogFixture.EPOCH);
+        assertThat(log.damages()).singleElement().matches(it -> !it.hopeless());
+    }
+
+    @Test
+    void aDiskOnWhichOneSegmentKeepsBecomingUnreadableGoesOffline() throws IOException {
+        var log = restartedLog(true);
+        ByteBuffer intact = LogFixture.bytes(log, 3 * RECORDS, 5 * RECORDS);
+        for (int repairs = 0; repairs <= 16; repairs++) {
+            assertIsOnline(fixture);
+            failHeaderOf(4, Integer.MAX_VALUE);
+            assertIsRetriable(readFailure(log, 4 * RECORDS));
+            assertThat(fixture.dirs().scrubber().mendNext((_, _, _) -> intact.duplicate(), CleaningPace.UNBOUNDED))
+                    .isTrue();
+        }
+
+        assertThat(fixture.dirs().directories()).singleElement().isInstanceOf(LogDirState.Offline.class);
     }
 
     @Test

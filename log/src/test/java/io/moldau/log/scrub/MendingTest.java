@@ -413,6 +413,7 @@ class MendingTest {
                 assertThat(damaged.log().appendAsFollower(batch.duplicate(), 1)).isPositive();
             }
         }
+        damaged.log().setHighWatermark(3);
         damaged.log().roll();
         damaged.storage.flipBit(
                 SegmentFiles.path(DamagedLog.PARTITION, 0, SegmentFiles.LOG),
