@@ -133,7 +133,10 @@ public final class LogRenewal {
         var budgets = new HashMap<Path, CopyBudget>();
         boolean mayBegin = admitted.isEmpty();
         for (PartitionLog log : logs.watchedLogs()) {
-            if (log.isOutdated() && step(log.topicPartition()) == Step.KEEP) {
+            boolean lastInSync = log.isOutdated() && step(log.topicPartition()) == Step.KEEP;
+            if (lastInSync && blocksEligibleLeader(log)) {
+                giveUp(log);
+            } else if (lastInSync) {
                 // It is better than no log. The next fetch finds it outdated again.
                 log.setOutdated(false);
                 givenUp.remove(log.topicPartition());
@@ -153,6 +156,14 @@ public final class LogRenewal {
         });
         partitions.retryOffline(gate);
         setAside.look();
+    }
+
+    /// An eligible leader has every committed record, but cannot fetch past corrupt uncommitted ones to join the ISR.
+    private boolean blocksEligibleLeader(PartitionLog log) {
+        return log.damages().stream().anyMatch(it -> it.ofRecords() && it.toOffset() > log.highWatermark())
+                && partitions.registration(log.topicPartition()) instanceof PartitionRegistration registration
+                && mayResign(
+                        registration, partitions.localId(), partitions.image().cluster()::isActive, _ -> false, false);
     }
 
     private boolean hasEnded(TopicPartition partition, Uuid topicId) {
