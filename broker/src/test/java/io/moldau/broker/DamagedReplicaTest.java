@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Future;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -123,6 +124,39 @@ class DamagedReplicaTest {
 
             await(() -> cluster.node(3).logDirs().get(partition) instanceof PartitionLog log
                     && log.logEndOffset() == 10_000);
+        }
+    }
+
+    @Test
+    void anEligibleLeaderTakesOverFromALeaderWithCorruptUncommittedRecords() throws Exception {
+        var partition = new TopicPartition("alone", 0);
+        try (TestCluster cluster = TestCluster.combined(data, 3).start();
+                Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
+                var producer = new KafkaProducer<>(
+                        Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers(), "acks", "1"),
+                        new ByteArraySerializer(),
+                        new ByteArraySerializer())) {
+            admin.createTopics(List.of(new NewTopic("alone", Map.of(0, List.of(DAMAGED, 1)))
+                            .configs(Map.of("min.insync.replicas", "2"))))
+                    .all()
+                    .get();
+            produce(producer, "alone", 10);
+            await(() -> log(cluster, DAMAGED) instanceof PartitionLog log && log.highWatermark() == 10);
+            Supplier<PartitionRegistration> state = () -> Objects.requireNonNull(
+                    cluster.node(3).metadata().image().topics().partition(partition));
+            cluster.stop(1);
+            await(() -> state.get().elr().contains(1));
+            // More than the tail cache holds.
+            produce(producer, "alone", 10_000);
+            try (var file = new RandomAccessFile(records("alone-0").toFile(), "rw")) {
+                file.seek(file.length() / 10);
+                file.writeLong(-1);
+            }
+
+            cluster.start();
+
+            await(() -> state.get().isr().size() == 2);
+            assertThat(Objects.requireNonNull(log(cluster, 1)).logEndOffset()).isBetween(10L, 10_009L);
         }
     }
 
