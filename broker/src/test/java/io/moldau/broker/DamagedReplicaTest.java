@@ -14,6 +14,7 @@ import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -146,12 +147,15 @@ class DamagedReplicaTest {
                     cluster.node(3).metadata().image().topics().partition(partition));
             cluster.stop(1);
             await(() -> state.get().elr().contains(1));
-            // More than the tail cache holds.
             produce(producer, "alone", 10_000);
+            cluster.stop(DAMAGED);
             try (var file = new RandomAccessFile(records("alone-0").toFile(), "rw")) {
                 file.seek(file.length() / 10);
                 file.writeLong(-1);
             }
+            // A follower joins the ISR only when it has reached the start of the leader's new epoch.
+            cluster.begin(DAMAGED).awaitReady(Duration.ofMinutes(1));
+            await(() -> state.get().leader() == DAMAGED);
 
             cluster.start();
 

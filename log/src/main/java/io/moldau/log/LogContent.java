@@ -160,7 +160,6 @@ final class LogContent {
         }
         home.checkOnline();
         var before = state.view();
-        home.loadExpiredBelow();
         var loaded = load();
         if (loaded.bytesScanned() > 0 || loaded.bytesCut() > 0) {
             environment.metrics().recovered(partition(), loaded.bytesScanned(), loaded.bytesCut());
@@ -240,6 +239,7 @@ final class LogContent {
     }
 
     private LoadedLog loadFiles() throws IOException {
+        home.loadExpiredBelow();
         return new LogLoader(
                         environment.storage(),
                         home.directory(),

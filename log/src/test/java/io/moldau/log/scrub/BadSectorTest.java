@@ -187,6 +187,17 @@ class BadSectorTest {
     }
 
     @Test
+    void oneInTheMarkOfExpiredTombstonesRefusesOnlyThatLog() throws IOException {
+        restartedLog(false).raiseExpiredBelow(RECORDS);
+        fixture.dirs().close();
+        storage.failReadsAt(DamagedLog.PARTITION.resolve("moldau-expired"), 0);
+
+        assertIsRetriable(catchThrowable(fixture.reopen()::open));
+
+        assertIsOnline(fixture);
+    }
+
+    @Test
     void aTransientErrorRefusesNoLog() throws IOException {
         var log = restartedLog(false);
         failHeaderOf(BATCHES - 1, 2);
@@ -257,7 +268,9 @@ class BadSectorTest {
     void oneInTheTruncatedRecordsDoesNotFailTheTruncation() throws IOException {
         var log = restartedLog(true);
         log.open();
-        failHeaderOf(4, Integer.MAX_VALUE);
+        Path segment = file(0, SegmentFiles.LOG);
+        // Within what is read ahead of the third batch.
+        storage.failReadsAt(segment, storage.size(segment) / BATCHES * 7 / 2);
 
         log.truncateTo(2 * RECORDS);
 
