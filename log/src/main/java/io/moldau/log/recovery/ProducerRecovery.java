@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
@@ -40,6 +41,9 @@ public final class ProducerRecovery {
     private final ByteBuffer scratch = ByteBuffer.allocateDirect(4096);
     private final BatchScan scan = BatchScan.streaming();
     private BatchFinder finder = BatchFinder.NONE;
+
+    /// Snapshots that are deleted only once the records have been read: a read error may have been transient.
+    private final List<Long> unusable = new ArrayList<>();
 
     /// @param snapshots the offsets of the snapshot files there are; those that get deleted are removed from it
     public ProducerRecovery(
@@ -111,8 +115,8 @@ public final class ProducerRecovery {
             if (parsed.isPresent() && isOwn(content, offset)) {
                 return new Replay(parsed.get(), logStartOffset, offset, rebuiltFrom, nowMs);
             }
-            LOG.warn("Removing a producer snapshot that is corrupt or not that of this log file={}", path);
-            delete(offset);
+            LOG.warn("Ignoring a producer snapshot that is corrupt or not that of this log file={}", path);
+            unusable.add(offset);
         }
         return new Replay(new ProducerStates(), logStartOffset, logStartOffset, rebuiltFrom, nowMs);
     }
@@ -295,6 +299,9 @@ public final class ProducerRecovery {
 
         /// The log ends here: snapshots that are of no use for it go.
         ProducerStates finish(long endOffset) throws IOException {
+            for (long offset : unusable) {
+                delete(offset);
+            }
             deleteSnapshotsAfter(endOffset);
             removeStray();
             ProducerStates result = isOutdated(endOffset) ? fromSegmentsAlone(endOffset) : states;

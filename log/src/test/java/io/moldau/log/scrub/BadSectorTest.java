@@ -234,6 +234,19 @@ class BadSectorTest {
     }
 
     @Test
+    void anOpeningThatFailsDeletesNoUnreadableSnapshot() throws IOException {
+        fixture.append(fixture.producerBatch(9, 0, 0, 1));
+        var log = restartedLog(false);
+        Path snapshot = file(END + 1, SegmentFiles.PRODUCER_SNAPSHOT);
+        storage.failReadsAt(snapshot, 0);
+        failHeaderOf(4, Integer.MAX_VALUE);
+
+        assertIsRetriable(catchThrowable(log::open));
+
+        assertThat(storage.exists(snapshot)).isTrue();
+    }
+
+    @Test
     void retentionDeletesASegmentWhoseNewestBatchIsUnreadable() throws IOException {
         fixture.config(LogConfig.DEFAULTS.toBuilder().retentionMs(60_000).build());
         for (int i = 0; i < BATCHES; i++) {
