@@ -210,11 +210,13 @@ public final class Mending {
     private void requireSameHistory(SegmentSet view, Damage damage, RecordBatch batch) {
         int epoch = batch.partitionLeaderEpoch();
         int local = view.leaderEpochs().epochForOffset(batch.baseOffset());
-        // A follower records the start of an epoch late if compaction had removed its first batches.
-        boolean mayHaveBegunEarlier = log.mayHaveGaps()
-                && batch.baseOffset() < view.lastStableOffset()
-                && epoch <= view.leaderEpochs().epochForOffset(damage.toOffset());
-        if (local >= 0 && epoch != local && !mayHaveBegunEarlier) {
+        int next = view.leaderEpochs().epochForOffset(damage.toOffset());
+        // A rebuilt history begins an epoch after its corrupt first batch. A batch of that epoch proves that all before
+        // it matched its leader's.
+        boolean provenByNext = epoch == next && damage.toOffset() < view.logEndOffset();
+        // A follower misses an epoch, or records its start late, if compaction had removed its first batches.
+        boolean wasCompacted = epoch <= next && log.mayHaveGaps() && batch.baseOffset() < view.lastStableOffset();
+        if (local >= 0 && epoch != local && !provenByNext && !wasCompacted) {
             throw new ApiException(
                     Errors.KAFKA_STORAGE_ERROR,
                     "offset " + batch.baseOffset() + " has leader epoch " + local + " here and " + epoch

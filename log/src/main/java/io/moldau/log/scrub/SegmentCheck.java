@@ -48,7 +48,7 @@ public final class SegmentCheck {
     }
 
     /// No epoch, not even a damaged one that could be one.
-    private static final int NONE = Integer.MIN_VALUE;
+    private static final long NONE = Long.MIN_VALUE;
 
     private static final int PAGE_BYTES = 4096;
 
@@ -68,7 +68,7 @@ public final class SegmentCheck {
     private long bufferStart;
     private int nextPosition;
     private long expectedOffset;
-    private int otherEpochBefore = NONE;
+    private long otherEpochBefore = NONE;
     private @Nullable Damage damage;
     private LogSegment.@Nullable Entries entries;
     private boolean readErrorsAreCorruption;
@@ -287,7 +287,7 @@ public final class SegmentCheck {
 
     // A history that is wrong itself contradicts neighbours of one epoch; two that are damaged differ.
     private boolean epochIsDamaged() {
-        int before = otherEpochBefore;
+        long before = otherEpochBefore;
         otherEpochBefore = isOtherEpoch(current) ? current.epoch : NONE;
         return otherEpochBefore != NONE
                 && otherEpochBefore != before

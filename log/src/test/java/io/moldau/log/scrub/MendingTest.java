@@ -429,6 +429,56 @@ class MendingTest {
         assertThat(damaged.fixture.reopen().leaderEpochs().startOffsetOf(1)).isEqualTo(1);
     }
 
+    /// Batches of one record each with these leader epochs, in a closed segment.
+    private static DamagedLog withEpochs(int... epochs) {
+        var damaged = new DamagedLog(new Random(1), LogConfig.DEFAULTS.toBuilder());
+        for (int offset = 0; offset < epochs.length; offset++) {
+            var batch = new BatchBuilder()
+                    .baseOffset(offset)
+                    .partitionLeaderEpoch(epochs[offset])
+                    .append(damaged.time.milliseconds(), new byte[1], new byte[1])
+                    .build();
+            damaged.written.put((long) offset, batch);
+            assertThat(damaged.log().appendAsFollower(batch.duplicate(), 1)).isPositive();
+        }
+        damaged.log().roll();
+        return damaged;
+    }
+
+    private static void flipInSecondBatch(DamagedLog damaged, int position, int bit) throws IOException {
+        int batchBytes = damaged.written.firstEntry().getValue().remaining();
+        damaged.storage.flipBit(
+                SegmentFiles.path(DamagedLog.PARTITION, 0, SegmentFiles.LOG), (batchBytes + position) * 8L + bit);
+    }
+
+    @Test
+    void aFirstBatchThatARebuiltHistoryPutsInTheEarlierEpochIsRepaired() throws IOException {
+        var damaged = withEpochs(0, 1, 1, 1);
+        damaged.fixture.dirs().close();
+        flipInSecondBatch(damaged, RecordBatch.PARTITION_LEADER_EPOCH_OFFSET + 3, 0);
+        flipInSecondBatch(damaged, RecordBatch.HEADER_SIZE, 0);
+        damaged.storage.delete(DamagedLog.PARTITION.resolve("leader-epoch-checkpoint"));
+        var log = damaged.fixture.reopen();
+        assertThat(log.leaderEpochs().startOffsetOf(1)).isEqualTo(2);
+        var scrubber = damaged.fixture.dirs().scrubber();
+        assertThat(scrubber.scrubNext(pace, 0)).isTrue();
+
+        assertThat(scrubber.mendNext(replica(damaged), pace)).isTrue();
+
+        assertThat(log.damages()).isEmpty();
+        assertThat(log.leaderEpochs().startOffsetOf(1)).isEqualTo(1);
+    }
+
+    @Test
+    void epochZeroWithItsSignFlippedIsFound() throws IOException {
+        var damaged = withEpochs(0, 0, 0);
+        flipInSecondBatch(damaged, RecordBatch.PARTITION_LEADER_EPOCH_OFFSET, 7);
+
+        assertThat(damaged.fixture.dirs().scrubber().scrubNext(pace, 0)).isTrue();
+
+        assertThat(damaged.log().damages()).singleElement().matches(it -> it.holds(1));
+    }
+
     @Seeds(count = 30)
     void corruptRecordsBelowTheLogStartDoNotPreventARepair(long seed) throws IOException {
         var damaged = DamagedLog.contiguous(new Random(seed));
