@@ -497,6 +497,15 @@ final class LogReader {
         }
     }
 
+    void forget(Damage damage) {
+        content.lock();
+        try {
+            guard.forget(damage);
+        } finally {
+            content.unlock();
+        }
+    }
+
     /// Whether nobody was found who has damaged records sound.
     void hopeless(Damage damage, boolean isHopeless) {
         content.lock();

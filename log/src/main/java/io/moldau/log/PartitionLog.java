@@ -422,6 +422,11 @@ public final class PartitionLog implements ScrubbedLog {
         reader.damaged(seen.truncations(), segment, found);
     }
 
+    /// That range is not corrupt as it was recorded. Readers verify it again.
+    public void forgetDamage(Damage damage) {
+        reader.forget(damage);
+    }
+
     /// Whether nobody was found who has damaged records sound.
     public void hopeless(Damage damage, boolean isHopeless) {
         reader.hopeless(damage, isHopeless);

@@ -39,7 +39,8 @@ public final class LogScrubber {
     private static final long LAST_RETRY_MS = 600_000;
     private static final long LASTING_READ_ERROR_MS = 120_000;
 
-    private record Retry(int failures, long atMs) {}
+    /// @param damages how many corrupt ranges the log had
+    private record Retry(int failures, long atMs, int damages) {}
 
     private record Segment(TopicPartition partition, long baseOffset) {}
 
@@ -80,12 +81,16 @@ public final class LogScrubber {
                 continue;
             }
             var retry = retries.get(partition);
-            if ((retry == null || nowMs >= retry.atMs()) && dirs.cleaner().claim(partition)) {
+            // Corruption that was found since the last attempt does not wait for that attempt's back-off.
+            boolean hasMore = retry != null && log.damages().size() > retry.damages();
+            if ((retry == null || hasMore || nowMs >= retry.atMs())
+                    && dirs.cleaner().claim(partition)) {
                 try {
                     // In turn, so that a segment that cannot be repaired does not block the others.
                     var damages = log.damages();
                     if (!damages.isEmpty()) {
-                        mend(log, damages.get(retry == null ? 0 : retry.failures() % damages.size()), source, pace);
+                        int turn = retry == null ? 0 : retry.failures() % damages.size();
+                        mend(log, hasMore ? damages.getLast() : damages.get(turn), source, pace);
                     }
                 } finally {
                     dirs.cleaner().release(partition);
@@ -120,6 +125,14 @@ public final class LogScrubber {
         };
         var repair = new Mending(log, swap, log.config().indexIntervalBytes(), source, pace);
         try {
+            if (damage.ofRecords() && !repair.isStillCorrupt(damage)) {
+                LOG.info("Records are readable again partition={} file={}", log.topicPartition(), damage.what());
+                log.forgetDamage(damage);
+                // Some of them may still be corrupt.
+                suspect(log.topicPartition());
+                retries.remove(log.topicPartition());
+                return;
+            }
             if (damage.segment() >= log.view().activeSegmentBaseOffset()) {
                 log.roll();
             }
@@ -196,7 +209,9 @@ public final class LogScrubber {
         var before = retries.get(log.topicPartition());
         int failures = before == null ? 1 : before.failures() + 1;
         long pause = Math.min(LAST_RETRY_MS, FIRST_RETRY_MS << Math.min(failures - 1, 10));
-        retries.put(log.topicPartition(), new Retry(failures, time.milliseconds() + pause));
+        retries.put(
+                log.topicPartition(),
+                new Retry(failures, time.milliseconds() + pause, log.damages().size()));
         LOG.warn(
                 "Corrupt records are not repaired yet partition={} reason=\"{}\" retryInMs={}",
                 log.topicPartition(),

@@ -77,7 +77,32 @@ public final class Mending {
         }
     }
 
-    /// Not null if records had to be fetched after a read error, which may be transient.
+    /// Reads a range of records again, since it may have been recorded during a transient read error.
+    ///
+    /// @return false if its first or last records are intact now
+    public boolean isStillCorrupt(Damage damage) throws IOException {
+        try (var view = log.pinSegments()) {
+            for (int i = 0; view != null && i < view.segments().size(); i++) {
+                if (view.segments().get(i).baseOffset() == damage.segment()) {
+                    var check = checkOf(view, view.segments().get(i), view.sizeOf(i), view.endOf(i));
+                    check.startAt(damage.fromPosition(), damage.fromOffset());
+                    boolean corrupt = !check.next()
+                            && check.damage() instanceof Damage found
+                            && found.toPosition() >= damage.toPosition();
+                    readError = check.readError();
+                    return corrupt;
+                }
+            }
+            return true;
+        }
+    }
+
+    private SegmentCheck checkOf(SegmentSet view, LogSegment segment, int size, long endOffset) {
+        return new SegmentCheck(segment, new SegmentCheck.Bounds(size, endOffset, view.leaderEpochs()), checking)
+                .treatingReadErrorsAsCorruption();
+    }
+
+    /// Not null if the corrupt records had a read error, which may be transient.
     public @Nullable DiskException readError() {
         return readError;
     }
@@ -120,11 +145,7 @@ public final class Mending {
     }
 
     private Outcome write(SegmentSet view, LogSegment segment, LogSegment mended, long endOffset) throws IOException {
-        var check = new SegmentCheck(
-                        segment,
-                        new SegmentCheck.Bounds(segment.sizeInBytes(), endOffset, view.leaderEpochs()),
-                        checking)
-                .treatingReadErrorsAsCorruption();
+        var check = checkOf(view, segment, segment.sizeInBytes(), endOffset);
         int copyFrom = 0;
         while (true) {
             if (check.next()) {
@@ -152,7 +173,7 @@ public final class Mending {
             if (damage == null) {
                 return Outcome.MENDED;
             }
-            readError = check.readError();
+            readError = readError == null ? check.readError() : readError;
             try {
                 long fetchedUpTo = fetch(damage, view, mended);
                 if (fetchedUpTo == NOT_FETCHED && check.hasGivenUp()) {

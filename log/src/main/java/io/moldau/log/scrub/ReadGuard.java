@@ -211,6 +211,11 @@ public final class ReadGuard {
                 .toList();
     }
 
+    /// That range is not corrupt as it was recorded.
+    public void forget(Damage damage) {
+        damages = damages.stream().filter(known -> !isSame(known, damage)).toList();
+    }
+
     /// Other files have taken the place of those segments, or the log does not have them any more.
     public void gone(List<LogSegment> segments) {
         if (!damages.isEmpty()) {

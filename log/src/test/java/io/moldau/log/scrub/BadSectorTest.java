@@ -176,6 +176,22 @@ class BadSectorTest {
     }
 
     @Test
+    void aTransientErrorAfterLostRecordsLosesNoOthers() throws IOException {
+        var log = restartedLog(true);
+        storage.flipBit(file(0, SegmentFiles.LOG), 8L * RecordBatch.HEADER_SIZE);
+        assertThat(readFailure(log, 0)).isInstanceOf(ApiException.class);
+        repairWithoutAReplica();
+        storage.failAllReads(true);
+        assertIsRetriable(readFailure(log, 4 * RECORDS));
+        storage.failAllReads(false);
+
+        repairWithoutAReplica();
+
+        assertThat(log.damages()).singleElement().matches(it -> it.hopeless() && it.toOffset() == RECORDS);
+        assertThat(readFailure(log, 4 * RECORDS)).isNull();
+    }
+
+    @Test
     void oneThatHidesTheEndOfALogRefusesOnlyThatLog() throws IOException {
         var log = restartedLog(false);
         failHeaderOf(BATCHES - 1, Integer.MAX_VALUE);
