@@ -126,11 +126,11 @@ public final class LogScrubber {
         var repair = new Mending(log, swap, log.config().indexIntervalBytes(), source, pace);
         try {
             if (damage.ofRecords() && !repair.isStillCorrupt(damage)) {
-                LOG.info("Records are readable again partition={} file={}", log.topicPartition(), damage.what());
+                // First, so that a scrub that finds the same range again does not bypass the back-off.
+                later(log, "offsets " + damage.fromOffset() + "-" + damage.toOffset() + " are checked again");
                 log.forgetDamage(damage);
                 // Some of them may still be corrupt.
                 suspect(log.topicPartition());
-                retries.remove(log.topicPartition());
                 return;
             }
             if (damage.segment() >= log.view().activeSegmentBaseOffset()) {
