@@ -8,10 +8,12 @@ import io.moldau.log.scrub.SegmentCheck;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.storage.CorruptLogException;
+import io.moldau.log.storage.DiskCheck;
 import io.moldau.log.storage.DiskException;
 import io.moldau.log.storage.OutOfDescriptorsException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,6 +50,7 @@ final class LogContent {
     private volatile long highWatermark;
     private volatile @Nullable String refusal;
     private volatile boolean refusedWithKnownEnd;
+    private volatile @Nullable Path unreadableFile;
 
     // Under the lock.
     private int truncations;
@@ -151,6 +154,12 @@ final class LogContent {
         return state.open() ? null : refusal;
     }
 
+    /// See [PartitionLog#unreadableFile].
+    @Nullable
+    Path unreadableFile() {
+        return refusal() == null ? null : unreadableFile;
+    }
+
     // ---- opening
 
     /// Opens the files, if that has not happened. Under the lock.
@@ -159,6 +168,35 @@ final class LogContent {
             return;
         }
         home.checkOnline();
+        var refused = refusal;
+        if (refused != null) {
+            throw new CorruptLogException(refused);
+        }
+        openFiles();
+    }
+
+    /// See [PartitionLog#retryOpen].
+    void retryOpen() {
+        Path file = unreadableFile();
+        // Without the lock, which requests take: a read of a bad sector can take seconds.
+        if (file == null || DiskCheck.hasReadError(environment.storage(), file)) {
+            return;
+        }
+        lock();
+        try {
+            home.checkOnline();
+            if (!state.open() && !home.isRetired()) {
+                openFiles();
+                LOG.info("A log is online again after a transient read error partition={}", partition());
+            }
+        } catch (IOException e) {
+            throw home.unlessFull(e);
+        } finally {
+            unlock();
+        }
+    }
+
+    private void openFiles() throws IOException {
         var before = state.view();
         var loaded = load();
         if (loaded.bytesScanned() > 0 || loaded.bytesCut() > 0) {
@@ -202,16 +240,17 @@ final class LogContent {
                 recoveryPoint);
     }
 
-    /// Reads the files, which cannot get better while the process runs: a log that is refused once is not read again.
+    /// Requests do not read a refused log again. Only a read error can end while the process runs.
     private LoadedLog load() throws IOException {
-        var refused = refusal;
-        if (refused != null) {
-            throw new CorruptLogException(refused);
-        }
         try {
             return loadUnlessUnreadable();
         } catch (CorruptLogException e) {
-            LOG.error("A log is offline until the next start partition={} reason={}", partition(), e.getMessage());
+            unreadableFile = e.getCause() instanceof DiskException disk ? disk.file() : null;
+            LOG.error(
+                    "A log is offline until {} partition={} reason={}",
+                    unreadableFile == null ? "the next start" : "its file can be read",
+                    partition(),
+                    e.getMessage());
             refusedWithKnownEnd = viewKnown && hasNoRecordsAfterItsEnd();
             refusal = String.valueOf(e.getMessage());
             environment.watchList().add(partition());
@@ -230,8 +269,9 @@ final class LogContent {
                 }
                 if (again) {
                     throw new CorruptLogException(
-                            e.getMessage() + ". If the error was transient, restart the broker. Otherwise: "
-                                    + CorruptLogException.REMEDY);
+                            e.getMessage() + ". The broker retries. If the error persists: "
+                                    + CorruptLogException.REMEDY,
+                            e);
                 }
                 LOG.warn("A log is loaded again after a read error: {}", e.getMessage());
             }

@@ -224,6 +224,16 @@ public final class PartitionLog implements ScrubbedLog {
         return content.refusal();
     }
 
+    /// The file whose read error is the cause of the [#refusal]; null for any other cause.
+    public @Nullable Path unreadableFile() {
+        return content.unreadableFile();
+    }
+
+    /// Opens the log if all of its [#unreadableFile] can be read now. Waits for the disk.
+    public void retryOpen() {
+        content.retryOpen();
+    }
+
     /// Whether it cannot be opened, but was closed cleanly and its files have no record after the end in [#view].
     public boolean isRefusedWithKnownEnd() {
         return content.isRefusedWithKnownEnd();

@@ -110,8 +110,8 @@ public final class LogRenewal {
 
     private final Set<TopicPartition> told = ConcurrentHashMap.newKeySet();
 
-    /// The replicas that are reported as lost, with the topic ids of their old logs.
-    private final Map<TopicPartition, Uuid> givenUp = new ConcurrentHashMap<>();
+    /// The replicas that are reported as lost, with their old logs.
+    private final Map<TopicPartition, PartitionLog> givenUp = new ConcurrentHashMap<>();
 
     public LogRenewal(
             LogDirs logs,
@@ -141,15 +141,15 @@ public final class LogRenewal {
                 log.setOutdated(false);
                 givenUp.remove(log.topicPartition());
                 assignments.found(log.topicPartition());
-            } else if (log.isOutdated() || log.refusal() != null) {
+            } else if (isUnusable(log)) {
                 renew(log, mayBegin, budgets);
             }
         }
         if (mayBegin && !admitted.isEmpty()) {
             gate.again(this::beginSome);
         }
-        givenUp.forEach((partition, topicId) -> {
-            if (hasEnded(partition, topicId)) {
+        givenUp.forEach((partition, old) -> {
+            if (hasEnded(partition, old)) {
                 givenUp.remove(partition);
                 assignments.found(partition);
             }
@@ -166,7 +166,8 @@ public final class LogRenewal {
                         registration, partitions.localId(), partitions.image().cluster()::isActive, _ -> false, false);
     }
 
-    private boolean hasEnded(TopicPartition partition, Uuid topicId) {
+    private boolean hasEnded(TopicPartition partition, PartitionLog old) {
+        Uuid topicId = old.topicId();
         TopicImage topic = partitions.image().topics().topic(partition.topic());
         PartitionRegistration registration = topic == null ? null : topic.partition(partition.partition());
         if (topic == null
@@ -176,10 +177,13 @@ public final class LogRenewal {
             return true;
         }
         if (!(partitions.get(partition) instanceof HostedPartition.Online(Partition replica))
-                || replica.log().refusal() != null
-                || replica.log().isOutdated()) {
+                || isUnusable(replica.log())) {
             // The new log does not exist yet.
             return false;
+        }
+        if (replica.log() == old) {
+            // Its read error was transient.
+            return true;
         }
         if (isSourceIncomplete(
                 registration, partitions.localId(), partitions.image().cluster()::isActive)) {
@@ -193,8 +197,12 @@ public final class LogRenewal {
         return false;
     }
 
+    private static boolean isUnusable(PartitionLog log) {
+        return log.isOutdated() || log.refusal() != null;
+    }
+
     private void giveUp(PartitionLog log) {
-        givenUp.put(log.topicPartition(), log.topicId());
+        givenUp.put(log.topicPartition(), log);
         assignments.lostLog(log.topicPartition());
     }
 
@@ -274,7 +282,7 @@ public final class LogRenewal {
     /// On the metadata loader's thread, so that nothing changes meanwhile.
     private boolean beginAgain(PartitionLog log) {
         TopicPartition partition = log.topicPartition();
-        if (logs.get(partition) != log || step(partition) != Step.BEGIN_AGAIN) {
+        if (logs.get(partition) != log || !isUnusable(log) || step(partition) != Step.BEGIN_AGAIN) {
             return false;
         }
         LOG.warn(

@@ -340,10 +340,12 @@ public final class PartitionRegistry implements AutoCloseable {
         }
     }
 
-    /// A corrupt log is not read again while the process runs, so a retry cannot succeed.
+    /// A corrupt log is not read again while the process runs, so a retry cannot succeed. An unreadable one is.
     private boolean isRefused(TopicIdPartition id) {
         return logs.get(id.topicPartition()) instanceof PartitionLog log
                 && log.topicId().equals(id.topicId())
+                // In this order, since the log may be opened in between.
+                && log.unreadableFile() == null
                 && log.refusal() != null;
     }
 

@@ -15,6 +15,7 @@ import io.moldau.log.storage.CorruptLogException;
 import io.moldau.log.storage.DiskException;
 import io.moldau.log.storage.StorageException;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -64,7 +65,7 @@ public final class LogScrubber {
 
     // ---- mending
 
-    /// Mends one segment, if one is known to be damaged and its time has come.
+    /// Repairs one corrupt segment or retries one unreadable log, if its back-off has ended.
     ///
     /// @return whether there was one
     public boolean mendNext(SoundRecords source, CleaningPace pace) {
@@ -72,6 +73,12 @@ public final class LogScrubber {
         long nowMs = time.milliseconds();
         for (var log : dirs.watchedLogs()) {
             var partition = log.topicPartition();
+            var retry = retries.get(partition);
+            boolean due = retry == null || nowMs >= retry.atMs();
+            if (due && log.unreadableFile() != null) {
+                retryOpen(log);
+                return true;
+            }
             try {
                 log.reportSkippedRange();
             } catch (ApiException | StorageException e) {
@@ -80,11 +87,9 @@ public final class LogScrubber {
             if (log.damages().isEmpty()) {
                 continue;
             }
-            var retry = retries.get(partition);
             // Corruption that was found since the last attempt does not wait for that attempt's back-off.
             boolean hasMore = retry != null && log.damages().size() > retry.damages();
-            if ((retry == null || hasMore || nowMs >= retry.atMs())
-                    && dirs.cleaner().claim(partition)) {
+            if ((due || hasMore) && dirs.cleaner().claim(partition)) {
                 try {
                     // In turn, so that a segment that cannot be repaired does not block the others.
                     var damages = log.damages();
@@ -100,10 +105,23 @@ public final class LogScrubber {
         }
         retries.keySet().removeIf(partition -> {
             var log = dirs.get(partition);
-            return log == null || log.damages().isEmpty();
+            return log == null || (log.damages().isEmpty() && log.unreadableFile() == null);
         });
         unreadableSince.keySet().removeIf(segment -> !retries.containsKey(segment.partition()));
         return false;
+    }
+
+    private void retryOpen(PartitionLog log) {
+        try {
+            log.retryOpen();
+            if (log.unreadableFile() instanceof Path file) {
+                later(log, "'" + file + "' is still unreadable");
+            } else {
+                retries.remove(log.topicPartition());
+            }
+        } catch (ApiException | StorageException e) {
+            later(log, String.valueOf(e.getMessage()));
+        }
     }
 
     private void tell() {

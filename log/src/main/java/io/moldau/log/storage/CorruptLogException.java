@@ -20,4 +20,8 @@ public final class CorruptLogException extends IOException {
     public CorruptLogException(String message) {
         super(message);
     }
+
+    public CorruptLogException(String message, DiskException cause) {
+        super(message, cause);
+    }
 }

@@ -203,6 +203,25 @@ class BadSectorTest {
     }
 
     @Test
+    void aRefusedLogOpensWhenItsFileCanBeReadAgain() throws IOException {
+        var log = restartedLog(false);
+        failHeaderOf(BATCHES - 1, Integer.MAX_VALUE);
+        assertIsRetriable(catchThrowable(log::open));
+        repairWithoutAReplica();
+        failHeaderOf(BATCHES - 1, 0);
+        assertThat(fixture.dirs().scrubber().mendNext(SoundRecords.NONE, CleaningPace.UNBOUNDED))
+                .as("during the back-off")
+                .isFalse();
+        assertIsRetriable(catchThrowable(log::open));
+
+        time.advanceMillis(5_000);
+        repairWithoutAReplica();
+
+        assertThat(log.refusal()).isNull();
+        assertThat(LogFixture.batches(log)).hasSize(BATCHES);
+    }
+
+    @Test
     void oneInTheMarkOfExpiredTombstonesRefusesOnlyThatLog() throws IOException {
         restartedLog(false).raiseExpiredBelow(RECORDS);
         fixture.dirs().close();

@@ -27,6 +27,10 @@ public final class BreakableStorage implements LogStorage {
         badSectors.put(file, position);
     }
 
+    public void endReadErrors() {
+        badSectors.clear();
+    }
+
     void breakDown() {
         breakDown(Path.of("/"));
     }

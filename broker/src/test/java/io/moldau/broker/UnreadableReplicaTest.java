@@ -1,0 +1,120 @@
+package io.moldau.broker;
+
+import static io.moldau.broker.Polling.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.broker.api.data.BreakableStorage;
+import io.moldau.common.TopicPartition;
+import io.moldau.log.PartitionLog;
+import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The segment of a replica on broker 2 has a read error.
+@RunsIn(Part.CI)
+class UnreadableReplicaTest {
+
+    private static final TopicPartition PARTITION = new TopicPartition("t", 0);
+    private static final String SEGMENT = "00000000000000000000.log";
+
+    private final BreakableStorage disk = new BreakableStorage();
+
+    @TempDir
+    private Path data;
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSoleReplicaServesAgainWhenTheErrorEnds(boolean needsRecovery) throws Exception {
+        try (TestCluster cluster = start(List.of(2))) {
+            produce(cluster, 1);
+            cluster.stop(2);
+            if (needsRecovery) {
+                Files.delete(data.resolve("node-2/.kafka_cleanshutdown"));
+            }
+            disk.failReadsAt(segment(), 0);
+            cluster.start();
+            await(() -> log(cluster).refusal() != null);
+
+            disk.endReadErrors();
+
+            assertThat(produce(cluster, 1)).isOne();
+        }
+    }
+
+    @Test
+    void aLeaderThatResignedIsElectedAgainWhenTheErrorEnds() throws Exception {
+        try (TestCluster cluster = start(List.of(2, 3))) {
+            cluster.stop(3);
+            produce(cluster, 1);
+            cluster.stop(2);
+            disk.failReadsAt(segment(), 0);
+            cluster.start();
+            await(() -> state(cluster).directory(2).equals(PartitionRegistration.LOST));
+
+            disk.endReadErrors();
+
+            assertThat(produce(cluster, 1)).isOne();
+            await(() -> state(cluster).isr().size() == 2);
+        }
+    }
+
+    private TestCluster start(List<Integer> replicas) throws Exception {
+        TestCluster cluster = TestCluster.combined(data, 1).storage(2, disk);
+        replicas.forEach(cluster::addBroker);
+        cluster.start();
+        try (Admin admin = admin(cluster)) {
+            admin.createTopics(
+                            List.of(new NewTopic("t", Map.of(0, replicas)).configs(Map.of("min.insync.replicas", "1"))))
+                    .all()
+                    .get();
+        }
+        return cluster;
+    }
+
+    private static Admin admin(TestCluster cluster) {
+        return Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
+    }
+
+    /// @return the last offset
+    private static long produce(TestCluster cluster, int batches) throws Exception {
+        try (var producer = new KafkaProducer<>(
+                Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers()),
+                new ByteArraySerializer(),
+                new ByteArraySerializer())) {
+            long offset = -1;
+            for (int i = 0; i < batches; i++) {
+                offset = producer.send(new ProducerRecord<>("t", 0, null, new byte[100_000]))
+                        .get()
+                        .offset();
+            }
+            return offset;
+        }
+    }
+
+    private Path segment() {
+        return data.resolve("node-2/t-0").resolve(SEGMENT);
+    }
+
+    private static PartitionLog log(TestCluster cluster) {
+        return Objects.requireNonNull(cluster.node(2).logDirs().get(PARTITION));
+    }
+
+    private static PartitionRegistration state(TestCluster cluster) {
+        return Objects.requireNonNull(
+                cluster.node(1).metadata().image().topics().partition(PARTITION));
+    }
+}
