@@ -128,7 +128,7 @@ final class RetentionScan {
             while (at < segments.length - 1 && segments[at].peekMaxTimestamp() < 0 && hasNoRecords(segments[at])) {
                 at++;
             }
-            long newest = segments[at].peekMaxTimestamp();
+            long newest = segments[at].maxTimestampForDeletion();
             return at == index ? newest : Math.min(newest, modifiedMs());
         }
 

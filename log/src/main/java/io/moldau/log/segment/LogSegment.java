@@ -588,6 +588,13 @@ public final class LogSegment {
         return indexer.peekMaxTimestamp();
     }
 
+    /// [#peekMaxTimestamp] for a caller that deletes by it. A time index has no checksum, so where a read error kept it
+    /// from being verified, the segment is no older than its file.
+    public long maxTimestampForDeletion() throws IOException {
+        long timestamp = peekMaxTimestamp();
+        return indexer.hasUnverifiedTime() ? Math.max(timestamp, lastModifiedMs()) : timestamp;
+    }
+
     /// The last offset of the first batch with the greatest timestamp.
     public long offsetOfMaxTimestamp() throws IOException {
         return indexer.offsetOfMaxTimestamp();
@@ -600,7 +607,7 @@ public final class LogSegment {
 
     /// What retention by time goes by: the greatest timestamp, or the file's own age if no record has one.
     public long retentionTimestamp() throws IOException {
-        long timestamp = peekMaxTimestamp();
+        long timestamp = maxTimestampForDeletion();
         return timestamp >= 0 ? timestamp : lastModifiedMs();
     }
 

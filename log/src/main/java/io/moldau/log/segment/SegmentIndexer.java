@@ -46,6 +46,7 @@ final class SegmentIndexer {
     private long nextOffset;
     // What the files say of the greatest timestamp before the indexes are loaded, once that was checked.
     private volatile long peekedMaxTimestamp = NOT_PEEKED;
+    private volatile boolean unverifiedTime;
 
     /// @param fresh whether the segment is new, so that there is nothing to load
     SegmentIndexer(LogSegment segment, SegmentIndexes indexes, long baseOffset, boolean fresh) {
@@ -260,6 +261,7 @@ final class SegmentIndexer {
             e.throwUnlessReadError();
             // At debug level, since any client can repeat a look-up. A fetch or the scrub reports it.
             LOG.debug("An entry of a time index cannot be verified: {}", e.getMessage());
+            unverifiedTime = true;
             return Fit.UNREADABLE;
         }
     }
@@ -400,6 +402,10 @@ final class SegmentIndexer {
             peekedMaxTimestamp = peeked;
         }
         return peeked;
+    }
+
+    boolean hasUnverifiedTime() {
+        return unverifiedTime;
     }
 
     long offsetBelowTimestamp(long timestamp) throws IOException {

@@ -281,8 +281,9 @@ class BadSectorTest {
         assertThat(storage.exists(snapshot)).isTrue();
     }
 
-    @Test
-    void retentionDeletesASegmentWhoseNewestBatchIsUnreadable() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void retentionDeletesASegmentWhoseNewestBatchIsUnreadableOnTime(boolean corruptIndex) throws IOException {
         fixture.config(LogConfig.DEFAULTS.toBuilder().retentionMs(60_000).build());
         for (int i = 0; i < BATCHES; i++) {
             time.advanceMillis(1);
@@ -294,6 +295,11 @@ class BadSectorTest {
         log.open();
         log.setHighWatermark(END);
         failHeaderOf(BATCHES - 1, Integer.MAX_VALUE);
+        if (corruptIndex) {
+            Path index = file(0, SegmentFiles.TIME_INDEX);
+            var entries = ByteBuffer.wrap(storage.readAll(index));
+            storage.overwrite(index, entries.putLong(entries.limit() - 12, 1).array());
+        }
 
         assertThat(log.deleteOldSegments(time.milliseconds() + 59_000)).isZero();
         assertThat(log.deleteOldSegments(time.milliseconds() + 62_000)).isOne();

@@ -12,7 +12,7 @@ final class LocalSegments {
     private record Seen(LogSegment segment, long endOffset, int sizeInBytes) implements RetentionPolicy.Segment {
         @Override
         public long newestMs() throws IOException {
-            return segment.peekMaxTimestamp();
+            return segment.maxTimestampForDeletion();
         }
 
         @Override
