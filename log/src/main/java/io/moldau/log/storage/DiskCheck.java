@@ -14,24 +14,36 @@ public final class DiskCheck {
     /// The broker's latency probe overwrites the same file, so its content means nothing.
     public static final String FILE_NAME = ".moldau-probe";
 
+    /// Every log directory that has been opened has it, and it is never empty.
+    private static final String EXISTING_FILE = "moldau-log-checkpoint";
+
     private static final int CHUNK_BYTES = 64 << 10;
 
     private DiskCheck() {}
 
-    /// Whether a write, an fsync and a read succeed in that log directory, or fail only for lack of space or of file
-    /// descriptors.
+    /// Whether a write, an fsync and a read succeed in that log directory. On a full disk only the read must. Without a
+    /// file descriptor nothing can be tested, but no file can be replaced either.
     public static boolean works(LogStorage storage, Path logDir) {
         Path path = logDir.resolve(FILE_NAME);
         try {
-            try (LogFile file = storage.open(path, LogStorage.Access.CREATE)) {
-                file.write(ByteBuffer.allocate(Long.BYTES), 0);
-                file.force();
-            }
-            storage.readFromDevice(path);
+            storage.readFromDevice(writeUnlessFull(storage, path) ? path : logDir.resolve(EXISTING_FILE));
             return true;
         } catch (IOException e) {
             LOG.warn("A test of the disk after a read error failed path={} cause={}", logDir, e.toString());
-            return DiskException.isFull(e) || OutOfDescriptorsException.isCauseOf(e);
+            return OutOfDescriptorsException.isCauseOf(e);
+        }
+    }
+
+    private static boolean writeUnlessFull(LogStorage storage, Path path) throws IOException {
+        try (LogFile file = storage.open(path, LogStorage.Access.CREATE)) {
+            file.write(ByteBuffer.allocate(Long.BYTES), 0);
+            file.force();
+            return true;
+        } catch (IOException e) {
+            if (DiskException.isFull(e)) {
+                return false;
+            }
+            throw e;
         }
     }
 

@@ -431,6 +431,16 @@ class BadSectorTest {
     }
 
     @Test
+    void theDiskCheckStillReadsOnAFullDisk() {
+        storage.capacity(0);
+        assertThat(DiskCheck.works(storage, DamagedLog.DIRECTORY)).isTrue();
+
+        storage.failAllReads(true);
+
+        assertThat(DiskCheck.works(storage, DamagedLog.DIRECTORY)).isFalse();
+    }
+
+    @Test
     void aDiskThatFailsWritesTooGoesOffline() throws IOException {
         var log = restartedLog(true);
         log.open();
