@@ -1,6 +1,7 @@
 package io.moldau.log.dir;
 
 import io.moldau.common.TopicPartition;
+import io.moldau.log.storage.DerivedFiles;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -33,7 +34,14 @@ final class CleanerCheckpoint {
             LogStorage storage, Path logDir, Set<TopicPartition> partitions, ToLongFunction<TopicPartition> atMost)
             throws IOException {
         var file = logDir.resolve(FILE_NAME);
-        var checkpoint = new CleanerCheckpoint(storage, file, OffsetCheckpoint.read(storage, file));
+        var stored = DerivedFiles.readInLogDir(storage, () -> OffsetCheckpoint.read(storage, file));
+        if (stored == null) {
+            // It would miss truncations from now on, and may be readable at the next start.
+            storage.delete(file);
+            storage.syncDirectory(logDir);
+            return empty(storage, logDir);
+        }
+        var checkpoint = new CleanerCheckpoint(storage, file, stored);
         checkpoint.unwritten = checkpoint.offsets.keySet().retainAll(partitions);
         checkpoint.offsets.replaceAll((partition, offset) -> Math.min(offset, atMost.applyAsLong(partition)));
         return checkpoint;

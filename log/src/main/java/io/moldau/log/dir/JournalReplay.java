@@ -20,6 +20,7 @@ import io.moldau.common.disk.NewerFormatException;
 import io.moldau.log.LogView;
 import io.moldau.log.recovery.AbortDigest;
 import io.moldau.log.recovery.LogDigest;
+import io.moldau.log.storage.DerivedFiles;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -58,7 +59,13 @@ final class JournalReplay {
     ///
     /// @return whether all were, and there was a header
     boolean read(Path file, LogStorage storage) throws IOException {
-        var content = storage.readAll(file);
+        byte[] content = DerivedFiles.readInLogDir(storage, () -> storage.readAll(file));
+        if (content == null) {
+            // Only this file can show that records are missing, so an operator decides to do without it.
+            throw new IOException("'" + file + "' has a read error. If it persists, move that file out of the log"
+                    + " directory: the next start recovers from the partitions' files. Repeat recent DeleteRecords"
+                    + " requests afterwards");
+        }
         var buffer = ByteBuffer.wrap(content);
         boolean sound = content.length > 0;
         boolean begun = false;

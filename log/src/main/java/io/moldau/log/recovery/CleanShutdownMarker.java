@@ -1,5 +1,6 @@
 package io.moldau.log.recovery;
 
+import io.moldau.log.storage.DerivedFiles;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -30,13 +31,14 @@ public final class CleanShutdownMarker {
         return new String(storage.readAll(logDir.resolve(FILE_NAME)), StandardCharsets.UTF_8).contains(WRITER);
     }
 
-    /// The epoch in the marker, -1 in one without; nothing if there is no marker.
+    /// The epoch in the marker, -1 in one without or with a bad sector; nothing if there is no marker.
     public static OptionalLong read(LogStorage storage, Path logDir) throws IOException {
         var path = logDir.resolve(FILE_NAME);
         if (!storage.exists(path)) {
             return OptionalLong.empty();
         }
-        var found = BROKER_EPOCH.matcher(new String(storage.readAll(path), StandardCharsets.UTF_8));
+        byte[] content = DerivedFiles.readInLogDir(storage, () -> storage.readAll(path));
+        var found = BROKER_EPOCH.matcher(content == null ? "" : new String(content, StandardCharsets.UTF_8));
         return OptionalLong.of(found.find() ? Long.parseLong(found.group(1)) : -1L);
     }
 }

@@ -2,6 +2,7 @@ package io.moldau.log.recovery;
 
 import io.moldau.common.Uuid;
 import io.moldau.log.storage.CorruptLogException;
+import io.moldau.log.storage.DerivedFiles;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -69,8 +70,8 @@ public final class PartitionMetadataFile {
     public static void check(LogStorage storage, Path directory, Uuid topicId, boolean mayBeTorn) throws IOException {
         var path = directory.resolve(FILE_NAME);
         boolean missing = !storage.exists(path);
-        var id = missing ? null : parse(storage.readAll(path));
         boolean known = !topicId.equals(Uuid.ZERO);
+        var id = missing ? null : parse(known ? DerivedFiles.readAll(storage, path) : storage.readAll(path));
         if (id == null && !known && !missing && !mayBeTorn) {
             throw new CorruptLogException("'" + path
                     + "' cannot be read, so the topic of these records is unknown. Write 'version: 0' and"

@@ -3,6 +3,7 @@ package io.moldau.log.storage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,13 +29,23 @@ public final class DerivedFiles {
     /// @return null if the file has a bad sector
     /// @throws DiskException if the whole disk is failing
     public static <T> @Nullable T read(LogStorage storage, Read<T> read) throws IOException {
+        return read(storage, file -> LogStorage.parent(LogStorage.parent(file)), read);
+    }
+
+    /// The same for a file of the log directory itself, which a start can do without.
+    public static <T> @Nullable T readInLogDir(LogStorage storage, Read<T> read) throws IOException {
+        return read(storage, LogStorage::parent, read);
+    }
+
+    private static <T> @Nullable T read(LogStorage storage, UnaryOperator<Path> logDirOf, Read<T> read)
+            throws IOException {
         for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
             try {
                 return read.run();
             } catch (DiskException e) {
                 e.throwUnlessReadError();
                 // Before and after the last attempt, since an outage may begin or end at any time.
-                if (!DiskCheck.works(storage, LogStorage.parent(LogStorage.parent(e.file())))) {
+                if (!DiskCheck.works(storage, logDirOf.apply(e.file()))) {
                     throw e;
                 }
                 if (attempt == ATTEMPTS) {

@@ -9,6 +9,7 @@ import io.moldau.common.Errors;
 import io.moldau.log.LogConfig;
 import io.moldau.log.LogFixture;
 import io.moldau.log.PartitionLog;
+import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.dir.LogDirState;
 import io.moldau.log.segment.SegmentFiles;
@@ -21,14 +22,17 @@ import io.moldau.log.storage.StorageException;
 import io.moldau.testing.MockTime;
 import io.moldau.testing.Seeds;
 import io.moldau.testing.StagesFaults;
+import io.moldau.wire.record.ControlRecord;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A read error affects one log at most, whichever operation meets it, unless the whole disk is failing.
@@ -132,7 +136,7 @@ class BadSectorTest {
         assertIsOnline(damaged.fixture);
         if (name.endsWith(SegmentFiles.LOG)) {
             assertThat(damaged.storage.size(DamagedLog.PARTITION.resolve(name))).isEqualTo(size);
-        } else if (!name.equals("partition.metadata")) {
+        } else {
             assertThat(log.refusal()).as(name).isNull();
             assertThat(damaged.refused()).as(name).isEmpty();
         }
@@ -230,6 +234,60 @@ class BadSectorTest {
         assertIsRetriable(catchThrowable(fixture.reopen()::open));
 
         assertIsOnline(fixture);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"cleaner-offset-checkpoint", ".kafka_cleanshutdown"})
+    void aStartDoesWithoutTheseFilesOfTheDirectory(String name) throws IOException {
+        var log = restartedLog(true);
+        try (var view = Objects.requireNonNull(log.pinSegments())) {
+            log.cleaned(view, END);
+        }
+        fixture.dirs().close();
+        storage.failReadsAt(DamagedLog.DIRECTORY.resolve(name), 0);
+
+        assertThat(LogFixture.batches(fixture.reopen())).hasSize(BATCHES + 1);
+
+        assertThat(storage.exists(DamagedLog.DIRECTORY.resolve(name))).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"moldau-log-checkpoint, true", "moldau-log-checkpoint, false", "moldau-log-journal-, false"})
+    void anUnreadableJournalIsRefusedWithARemedyThatKeepsAllRecords(String prefix, boolean clean) throws IOException {
+        restartedLog(true);
+        fixture.append(fixture.batch(1));
+        if (clean) {
+            fixture.dirs().close();
+        } else {
+            storage.killProcess();
+        }
+        Path journal = DamagedLog.DIRECTORY.resolve(storage.list(DamagedLog.DIRECTORY).stream()
+                .filter(name -> name.startsWith(prefix))
+                .findFirst()
+                .orElseThrow());
+        storage.failReadsAt(journal, 0);
+        assertThatThrownBy(fixture::reopen)
+                .hasStackTraceContaining(journal + "' has a read error. If it persists, move");
+
+        storage.delete(journal);
+
+        assertThat(LogFixture.batches(fixture.reopen())).hasSize(BATCHES + 2);
+    }
+
+    @Test
+    void oneInATransactionIndexFailsTheDirectoryUntilAStartRebuildsIt() throws IOException {
+        fixture.append(fixture.producerBatch(9, 0, 0, 1, true));
+        var abort = ControlRecord.endTransactionBatch(
+                9, (short) 0, time.milliseconds(), new ControlRecord.EndTransaction(false, 1));
+        fixture.log().appendAsLeader(abort, LogFixture.EPOCH, AppendOrigin.COORDINATOR, time.milliseconds());
+        var log = restartedLog(true);
+        log.open();
+        storage.failReadsAt(file(0, SegmentFiles.TRANSACTION_INDEX), 0);
+
+        assertThatThrownBy(() -> log.abortedTransactions(0, END)).isInstanceOf(StorageException.class);
+
+        storage.killProcess();
+        assertThat(fixture.reopen().abortedTransactions(0, END)).hasSize(1);
     }
 
     @Test
