@@ -5,19 +5,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.api.data.BreakableStorage;
 import io.moldau.common.TopicPartition;
+import io.moldau.common.hazard.Hazard;
 import io.moldau.log.PartitionLog;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,6 +73,36 @@ class UnreadableReplicaTest {
 
             assertThat(produce(cluster, 1)).isOne();
             await(() -> state(cluster).isr().size() == 2);
+        }
+    }
+
+    @Test
+    void aLogWhoseDiscardedRecordsCannotBeCopiedIsKeptWhole() throws Exception {
+        try (TestCluster cluster = start(List.of(2, 3))) {
+            produce(cluster, 1);
+            cluster.stop(3);
+            produce(cluster, 20);
+            cluster.stop(2);
+            byte[] records = Files.readAllBytes(segment());
+            cluster.begin(3).awaitReady(Duration.ofMinutes(1));
+            try (Admin admin = admin(cluster)) {
+                admin.electLeaders(ElectionType.UNCLEAN, Set.of(new org.apache.kafka.common.TopicPartition("t", 0)))
+                        .all()
+                        .get();
+            }
+            produce(cluster, 1);
+            disk.failReadsAt(segment(), records.length / 2);
+
+            cluster.start();
+
+            await(() -> state(cluster).isr().size() == 2);
+            await(() -> cluster.hazards(2).count(Hazard.STRAY_LOGS) == 1);
+            assertThat(log(cluster).logEndOffset()).isEqualTo(2);
+            Path directory = data.resolve("node-2");
+            assertThat(cluster.node(2).logDirs().strays().get(directory))
+                    .singleElement()
+                    .satisfies(name ->
+                            assertThat(directory.resolve(name).resolve(SEGMENT)).hasBinaryContent(records));
         }
     }
 

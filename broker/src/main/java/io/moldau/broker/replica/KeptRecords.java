@@ -9,6 +9,7 @@ import io.moldau.log.PartitionLog;
 import io.moldau.log.dir.LogDirState;
 import io.moldau.log.dir.LogDirs;
 import io.moldau.log.dir.TruncatedCopies;
+import io.moldau.log.storage.DiskException;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -79,8 +80,21 @@ public final class KeptRecords implements TruncationGuard {
             // time, because Hazards drops subjects beyond its limit.
             Refusal first = refusals.computeIfAbsent(partition, _ -> new Refusal(log, log.logEndOffset(), text));
             hazards.raise(Hazard.COMMITTED_RECORDS_AT_RISK, partition.toString(), first.text());
+            if (e instanceof DiskException disk && disk.isReadError() && hasSpaceForSecondLog(log)) {
+                // A rename needs no read, so LogRenewal keeps the whole log instead.
+                log.setOutdated(true);
+            }
             throw new ApiException(Errors.UNKNOWN_SERVER_ERROR, text);
         }
+    }
+
+    private static boolean hasSpaceForSecondLog(PartitionLog log) {
+        return log.view().sizeInBytes() <= log.space().state().usableBytes() / 2;
+    }
+
+    /// Whether the log has records that its leader lacks and that could not be copied aside.
+    boolean hasOnlyCopy(PartitionLog log) {
+        return refusals.get(log.topicPartition()) instanceof Refusal refusal && refusal.log() == log;
     }
 
     /// Clears the hazard of copies that were removed and of replicas that went on. To be called from time to time.

@@ -102,6 +102,7 @@ public final class LogRenewal {
     private final PartitionRegistry partitions;
     private final DirectoryAssignments assignments;
     private final RecoveryGate gate;
+    private final KeptRecords kept;
     private final SetAsideLogs setAside;
     private final Time time;
 
@@ -118,12 +119,14 @@ public final class LogRenewal {
             PartitionRegistry partitions,
             DirectoryAssignments assignments,
             RecoveryGate gate,
+            KeptRecords kept,
             Hazards hazards,
             Time time) {
         this.logs = logs;
         this.partitions = partitions;
         this.assignments = assignments;
         this.gate = gate;
+        this.kept = kept;
         this.time = time;
         this.setAside = new SetAsideLogs(logs, partitions, hazards, time);
     }
@@ -295,7 +298,11 @@ public final class LogRenewal {
         giveUp(log);
         partitions.forget(partition);
         try {
-            logs.setAsideCorrupt(partition);
+            if (kept.hasOnlyCopy(log)) {
+                logs.setAside(partition);
+            } else {
+                logs.setAsideCorrupt(partition);
+            }
         } catch (ApiException | StorageException e) {
             // The partition comes back with its old log, and the next look tries again.
             LOG.warn("A log cannot be set aside now partition={} reason={}", partition, e.getMessage());

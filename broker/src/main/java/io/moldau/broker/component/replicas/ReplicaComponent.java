@@ -273,7 +273,7 @@ public final class ReplicaComponent implements Component {
     ///
     /// @param gate what the publishers are behind
     public void renewLogs(RecoveryGate gate) {
-        renewal = new LogRenewal(logs, partitions, assignments, gate, node.hazards(), node.time());
+        renewal = new LogRenewal(logs, partitions, assignments, gate, kept, node.hazards(), node.time());
     }
 
     /// Has followers that lag too long proposed to leave the ISR, and looks after replicas without a usable log.
