@@ -138,14 +138,28 @@ public final class ReplicaRecords implements SoundRecords {
                     Errors.KAFKA_STORAGE_ERROR, "a repair could bring deleted keys back, so the log is copied again");
         }
         for (int broker : partition.replicas()) {
-            if (broker != localId && now.cluster().broker(broker) instanceof BrokerRegistration it && it.fenced()) {
+            if (broker == localId || !(now.cluster().broker(broker) instanceof BrokerRegistration it)) {
+                continue;
+            }
+            if (it.fenced() || (!brokers.contains(broker) && mayHave(log, broker, upTo - 1))) {
                 throw new ApiException(
                         Errors.KAFKA_STORAGE_ERROR,
-                        "broker " + broker
-                                + " may have them and is offline. Start it, or remove it from the partition's replicas");
+                        "broker " + broker + " may have them and is "
+                                + (it.fenced() ? "offline. Start it" : "not in sync. Let it catch up")
+                                + ", or remove it from the partition's replicas");
             }
         }
         return null;
+    }
+
+    /// For a replica outside the ISR, which is no source because it may have diverged. One that ends earlier cannot
+    /// catch up past the corrupt records, so there is no point in waiting for it.
+    private boolean mayHave(SegmentedLog log, int broker, long offset) {
+        var partition = new TopicIdPartition(log.topicId(), log.topicPartition());
+        try (FetchResult fetched = await(() -> client.fetchFrom(broker, partition, offset, 1, WAIT_MS))) {
+            return fetched.batches().hasRemaining()
+                    || NO_RESPONSE.contains(fetched.error().error());
+        }
     }
 
     /// Empty if the request failed. An earlier release cannot report it, and is used as it is.

@@ -49,6 +49,7 @@ class ReplicaRecordsTest {
             .partition("t", 0, 1, List.of(1, 2), List.of(1, 2))
             .publish();
     private PartitionLog log;
+    private long sourceEnd = 5;
 
     @BeforeEach
     void dropTombstones() {
@@ -84,6 +85,7 @@ class ReplicaRecordsTest {
 
     @Test
     void aBrokerThatIsStartingDoesNotConcludeThatNoReplicaHasTheRecords() {
+        sourceEnd = 0;
         metadata.broker(1, true, "PLAINTEXT")
                 .partition("t", 0, 1, List.of(1, 2), List.of(1))
                 .publish();
@@ -100,6 +102,17 @@ class ReplicaRecordsTest {
         assertThatThrownBy(() -> fetch(Errors.NONE, 5)).hasMessageContaining("broker 2 may have them and is offline");
 
         metadata.partition("t", 0, 1, List.of(1), List.of(1)).publish();
+        assertThat(fetch(Errors.NONE, 5)).isNull();
+    }
+
+    @Test
+    void aReplicaOutsideTheIsrIsAwaitedOnlyIfItHasTheRecords() {
+        metadata.partition("t", 0, 1, List.of(1, 2), List.of(1)).publish();
+
+        assertThatThrownBy(() -> fetch(Errors.NONE, 5))
+                .hasMessageContaining("broker 2 may have them and is not in sync");
+
+        sourceEnd = 0;
         assertThat(fetch(Errors.NONE, 5)).isNull();
     }
 
@@ -125,7 +138,8 @@ class ReplicaRecordsTest {
     }
 
     private Message batches() {
-        var partition = new FetchResponseData.PartitionData().setRecords(HeapRecords.of(LogFixture.bytes(log, 0, 5)));
+        var partition =
+                new FetchResponseData.PartitionData().setRecords(HeapRecords.of(LogFixture.bytes(log, 0, sourceEnd)));
         return new FetchResponseData()
                 .setResponses(
                         List.of(new FetchResponseData.FetchableTopicResponse().setPartitions(List.of(partition))));
