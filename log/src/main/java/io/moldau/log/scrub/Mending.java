@@ -236,7 +236,8 @@ public final class Mending {
         // it matched its leader's.
         boolean provenByNext = epoch == next && damage.toOffset() < view.logEndOffset();
         // A follower misses an epoch, or records its start late, if compaction had removed its first batches.
-        boolean wasCompacted = epoch <= next && log.mayHaveGaps() && batch.baseOffset() < view.lastStableOffset();
+        boolean wasCompacted =
+                local < epoch && epoch <= next && log.mayHaveGaps() && batch.baseOffset() < view.lastStableOffset();
         if (local >= 0 && epoch != local && !provenByNext && !wasCompacted) {
             throw new ApiException(
                     Errors.KAFKA_STORAGE_ERROR,

@@ -470,6 +470,25 @@ class MendingTest {
     }
 
     @Test
+    void aLogWithGapsIsNotRepairedWithABatchOfAnEarlierEpoch() throws IOException {
+        var damaged = withEpochs(1, 1, 1);
+        var afterGap = new BatchBuilder()
+                .baseOffset(5)
+                .partitionLeaderEpoch(1)
+                .append(damaged.time.milliseconds(), new byte[1], new byte[1])
+                .build();
+        damaged.log().appendAsFollower(afterGap, 1);
+        damaged.log().setHighWatermark(6);
+        flipInSecondBatch(damaged, RecordBatch.HEADER_SIZE, 0);
+        var scrubber = damaged.fixture.dirs().scrubber();
+        assertThat(scrubber.scrubNext(pace, 0)).isTrue();
+
+        assertThat(scrubber.mendNext(replica(withEpochs(0, 0, 0)), pace)).isTrue();
+
+        assertThat(damaged.log().damages()).singleElement().matches(it -> it.holds(1) && !it.hopeless());
+    }
+
+    @Test
     void epochZeroWithItsSignFlippedIsFound() throws IOException {
         var damaged = withEpochs(0, 0, 0);
         flipInSecondBatch(damaged, RecordBatch.PARTITION_LEADER_EPOCH_OFFSET, 7);
