@@ -175,7 +175,11 @@ public final class Mending {
             }
             readError = readError == null ? check.readError() : readError;
             try {
+                int sizeBefore = mended.sizeInBytes();
                 long fetchedUpTo = fetch(damage, view, mended);
+                if (fetchedUpTo == NOT_FETCHED && check.readError() == null && mended.sizeInBytes() == sizeBefore) {
+                    fetchedUpTo = copyWithCorrectedEpoch(damage, view, segment, mended);
+                }
                 if (fetchedUpTo == NOT_FETCHED && check.hasGivenUp()) {
                     // Readers would skip records that nobody has tried to read.
                     throw new ApiException(
@@ -193,6 +197,20 @@ public final class Mending {
             check.skip();
             copyFrom = check.nextPosition();
         }
+    }
+
+    /// @return as [#fetch]
+    private long copyWithCorrectedEpoch(Damage damage, SegmentSet view, LogSegment segment, LogSegment repaired)
+            throws IOException {
+        ByteBuffer header = CorruptEpoch.correctedHeader(segment.file(), damage, view.leaderEpochs());
+        if (header == null) {
+            return NOT_FETCHED;
+        }
+        RecordBatch batch = new RecordBatch().wrapHeader(header, 0);
+        repaired.index(batch, repaired.sizeInBytes(), indexIntervalBytes);
+        append(repaired, header.duplicate());
+        copy(segment, damage.fromPosition() + RecordBatch.HEADER_SIZE, damage.toPosition(), repaired);
+        return batch.nextOffset();
     }
 
     private void copy(LogSegment from, int position, int end, LogSegment to) throws IOException {

@@ -488,6 +488,41 @@ class MendingTest {
         assertThat(damaged.log().damages()).singleElement().matches(it -> it.holds(1) && !it.hopeless());
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, 7", "0, 0", "3, 0", "3, 1"})
+    void aFlippedEpochIsRepairedWithoutAnotherReplica(int position, int bit) throws IOException {
+        var damaged = withEpochs(1, 1, 1);
+        flipInSecondBatch(damaged, RecordBatch.PARTITION_LEADER_EPOCH_OFFSET + position, bit);
+
+        assertThat(afterRepairWithoutAReplica(damaged)).isEmpty();
+
+        assertThat(LogFixture.bytes(damaged.restart(), 1, 2)).isEqualTo(damaged.written.get(1L));
+    }
+
+    @Test
+    void anEpochIsNotCorrectedInABatchWithAWrongChecksum() throws IOException {
+        var damaged = withEpochs(1, 1, 1);
+        flipInSecondBatch(damaged, RecordBatch.PARTITION_LEADER_EPOCH_OFFSET, 0);
+        flipInSecondBatch(damaged, RecordBatch.HEADER_SIZE, 0);
+
+        assertThat(afterRepairWithoutAReplica(damaged)).singleElement().matches(Damage::hopeless);
+    }
+
+    @Test
+    void anEpochThatItsNeighborsAllowIsNotCorrected() throws IOException {
+        var damaged = withEpochs(0, 0, 1);
+        flipInSecondBatch(damaged, RecordBatch.PARTITION_LEADER_EPOCH_OFFSET + 3, 0);
+
+        assertThat(afterRepairWithoutAReplica(damaged)).singleElement().matches(Damage::hopeless);
+    }
+
+    private List<Damage> afterRepairWithoutAReplica(DamagedLog damaged) {
+        var scrubber = damaged.fixture.dirs().scrubber();
+        assertThat(scrubber.scrubNext(pace, 0)).isTrue();
+        assertThat(scrubber.mendNext(SoundRecords.NONE, pace)).isTrue();
+        return damaged.log().damages();
+    }
+
     @Test
     void epochZeroWithItsSignFlippedIsFound() throws IOException {
         var damaged = withEpochs(0, 0, 0);
@@ -600,7 +635,12 @@ class MendingTest {
         damaged.flip();
         var scrubber = damaged.fixture.dirs().scrubber();
         scrubber.scrubNext(pace, WEEK_MS);
+        boolean onlyEpoch = damaged.log().damages().getFirst().what().contains(": leader epoch ");
         assertThat(scrubber.mendNext(SoundRecords.NONE, pace)).isTrue();
+        if (onlyEpoch) {
+            assertThat(damaged.refused()).isEmpty();
+            return;
+        }
         assertThat(damaged.log().damages()).allMatch(Damage::hopeless);
         assertThat(damaged.refused()).hasSizeBetween(1, 4);
         // Not at once again, but later.
