@@ -180,6 +180,24 @@ class BadSectorTest {
     }
 
     @Test
+    void aSectorThatFailsOnlyForTheScrubIsNotCheckedInALoop() throws IOException {
+        var log = restartedLog(true);
+        log.open();
+        var scrubber = fixture.dirs().scrubber();
+        failHeaderOf(4, Integer.MAX_VALUE);
+        assertThat(scrubber.scrubNext(CleaningPace.UNBOUNDED, 1)).isTrue();
+        failHeaderOf(4, 0);
+        repairWithoutAReplica();
+        assertThat(log.damages()).isEmpty();
+
+        failHeaderOf(4, Integer.MAX_VALUE);
+        assertThat(scrubber.scrubNext(CleaningPace.UNBOUNDED, 1)).isTrue();
+
+        assertThat(log.damages()).hasSize(1);
+        assertThat(scrubber.mendNext(SoundRecords.NONE, CleaningPace.UNBOUNDED)).isFalse();
+    }
+
+    @Test
     void aTransientErrorAfterLostRecordsLosesNoOthers() throws IOException {
         var log = restartedLog(true);
         storage.flipBit(file(0, SegmentFiles.LOG), 8L * RecordBatch.HEADER_SIZE);
