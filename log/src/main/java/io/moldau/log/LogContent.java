@@ -50,7 +50,7 @@ final class LogContent {
     private volatile long highWatermark;
     private volatile @Nullable String refusal;
     private volatile boolean refusedWithKnownEnd;
-    private volatile @Nullable Path unreadableFile;
+    private volatile @Nullable UnreadableFile unreadable;
 
     // Under the lock.
     private int truncations;
@@ -157,7 +157,7 @@ final class LogContent {
     /// See [PartitionLog#unreadableFile].
     @Nullable
     Path unreadableFile() {
-        return refusal() == null ? null : unreadableFile;
+        return refusal() != null && unreadable instanceof UnreadableFile file ? file.path() : null;
     }
 
     // ---- opening
@@ -177,16 +177,25 @@ final class LogContent {
 
     /// See [PartitionLog#retryOpen].
     void retryOpen() {
-        Path file = unreadableFile();
+        var file = unreadable;
         // Without the lock, which requests take: a read of a bad sector can take seconds.
-        if (file == null || DiskCheck.hasReadError(environment.storage(), file)) {
+        if (file == null || DiskCheck.hasReadError(environment.storage(), file.path())) {
             return;
         }
         lock();
         try {
             home.checkOnline();
-            if (!state.open() && !home.isRetired()) {
+            if (state.open() || home.isRetired()) {
+                return;
+            }
+            if (file.hasLogChanged(environment.storage())) {
+                unreadable = null;
+                refusal = "The files in '" + home.directory() + "' were changed after a read error. Restart the broker"
+                        + " when they are complete. " + CorruptLogException.KEEP_FILES;
+                LOG.warn("A log is offline until the next start partition={} reason={}", partition(), refusal);
+            } else {
                 openFiles();
+                unreadable = null;
                 LOG.info("A log is online again after a transient read error partition={}", partition());
             }
         } catch (IOException e) {
@@ -245,10 +254,12 @@ final class LogContent {
         try {
             return loadUnlessUnreadable();
         } catch (CorruptLogException e) {
-            unreadableFile = e.getCause() instanceof DiskException disk ? disk.file() : null;
+            unreadable = e.getCause() instanceof DiskException disk
+                    ? UnreadableFile.of(environment.storage(), disk.file())
+                    : null;
             LOG.error(
                     "A log is offline until {} partition={} reason={}",
-                    unreadableFile == null ? "the next start" : "its file can be read",
+                    unreadable == null ? "the next start" : "its file can be read",
                     partition(),
                     e.getMessage());
             refusedWithKnownEnd = viewKnown && hasNoRecordsAfterItsEnd();

@@ -229,7 +229,7 @@ public final class PartitionLog implements ScrubbedLog {
         return content.unreadableFile();
     }
 
-    /// Opens the log if all of its [#unreadableFile] can be read now. Waits for the disk.
+    /// Opens the log if all of its [#unreadableFile] can be read now, and no segment was changed. Waits for the disk.
     public void retryOpen() {
         content.retryOpen();
     }

@@ -27,6 +27,7 @@ import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -241,6 +242,31 @@ class BadSectorTest {
 
         assertThat(log.refusal()).isNull();
         assertThat(LogFixture.batches(log)).hasSize(BATCHES);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRefusedLogIsNotOpenedWhileItsFileIsBeingRestored(boolean halfCopied) throws IOException {
+        for (int i = 0; i < BATCHES; i++) {
+            fixture.append(fixture.batch(RECORDS));
+        }
+        storage.killProcess();
+        Path segment = file(0, SegmentFiles.LOG);
+        byte[] backup = storage.readAll(segment);
+        failHeaderOf(4, Integer.MAX_VALUE);
+        var log = fixture.reopen();
+        assertIsRetriable(catchThrowable(log::open));
+        storage.delete(segment);
+        if (halfCopied) {
+            storage.overwrite(segment, Arrays.copyOf(backup, backup.length / 2));
+        }
+
+        repairWithoutAReplica();
+
+        assertThat(log.refusal()).contains("Restart the broker when they are complete");
+        storage.overwrite(segment, backup);
+        fixture.dirs().close();
+        assertThat(LogFixture.batches(fixture.reopen())).hasSize(BATCHES);
     }
 
     @Test
