@@ -9,6 +9,7 @@ import io.moldau.common.Errors;
 import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
 import io.moldau.log.PartitionLog;
+import io.moldau.log.scrub.Damage;
 import io.moldau.log.scrub.SoundRecords;
 import io.moldau.log.segment.SegmentedLog;
 import io.moldau.metadata.image.BrokerRegistration;
@@ -19,6 +20,7 @@ import io.moldau.wire.record.RecordBatch;
 import io.moldau.wire.record.RecordBatches;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -141,20 +143,29 @@ public final class ReplicaRecords implements SoundRecords {
             if (broker == localId || !(now.cluster().broker(broker) instanceof BrokerRegistration it)) {
                 continue;
             }
-            if (it.fenced() || (!brokers.contains(broker) && mayHave(log, broker, upTo - 1))) {
+            if (it.fenced()) {
                 throw new ApiException(
                         Errors.KAFKA_STORAGE_ERROR,
-                        "broker " + broker + " may have them and is "
-                                + (it.fenced() ? "offline. Start it" : "not in sync. Let it catch up")
-                                + ", or remove it from the partition's replicas");
+                        "broker " + broker
+                                + " may have them and is offline. Start it, or remove it from the partition's replicas");
+            }
+            if (!brokers.contains(broker) && mayCatchUp(log, broker, upTo)) {
+                throw new ApiException(
+                        Errors.KAFKA_STORAGE_ERROR, "broker " + broker + " may have them and is not in sync yet");
             }
         }
         return null;
     }
 
-    /// For a replica outside the ISR, which is no source because it may have diverged. One that ends earlier cannot
-    /// catch up past the corrupt records, so there is no point in waiting for it.
-    private boolean mayHave(SegmentedLog log, int broker, long offset) {
+    /// For a replica outside the ISR, which is no source because it may have diverged. It cannot fetch past corrupt
+    /// records, so a wait for it would never end unless it is past all of them.
+    private boolean mayCatchUp(SegmentedLog log, int broker, long upTo) {
+        List<Damage> ranges = log instanceof PartitionLog local ? local.damages() : List.of();
+        long offset = ranges.stream()
+                        .filter(Damage::ofRecords)
+                        .mapToLong(Damage::toOffset)
+                        .reduce(upTo, Math::max)
+                - 1;
         var partition = new TopicIdPartition(log.topicId(), log.topicPartition());
         try (FetchResult fetched = await(() -> client.fetchFrom(broker, partition, offset, 1, WAIT_MS))) {
             return fetched.batches().hasRemaining()

@@ -13,6 +13,7 @@ import io.moldau.log.LogConfig;
 import io.moldau.log.LogFixture;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.append.AppendOrigin;
+import io.moldau.log.scrub.Damage;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.MockTime;
 import io.moldau.wire.message.FetchRequestData;
@@ -117,6 +118,19 @@ class ReplicaRecordsTest {
     }
 
     @Test
+    void aReplicaThatIsStuckAtLaterCorruptRecordsIsNotAwaited() {
+        metadata.partition("t", 0, 1, List.of(1, 2), List.of(1)).publish();
+        log.appendAsLeader(fixture.batch(5), LogFixture.EPOCH, AppendOrigin.CLIENT, time.milliseconds());
+        try (var view = Objects.requireNonNull(log.pinSegments())) {
+            int size = view.sizeOf(0);
+            log.damaged(
+                    view, view.segments().getFirst(), List.of(new Damage(0, size / 2, size, 5, 10, "corrupt", false)));
+        }
+
+        assertThat(fetch(Errors.NONE, 5)).isNull();
+    }
+
+    @Test
     void aReplicaThatDoesNotRespondMayHaveTheRecords() {
         log.updateConfig(LogConfig.DEFAULTS);
         var client = new PartitionClient(
@@ -131,15 +145,18 @@ class ReplicaRecordsTest {
     private @Nullable ByteBuffer fetch(Errors error, long point) {
         var client = new PartitionClient(
                 (_, _, request, _) -> CompletableFuture.completedFuture(new PeerResponse(
-                        request instanceof FetchRequestData ? batches() : listed(error, point), 0, () -> {})),
+                        request instanceof FetchRequestData fetch ? batches(fetch) : listed(error, point),
+                        0,
+                        () -> {})),
                 metadata.cache()::image,
                 1_000);
         return new ReplicaRecords(1, client, metadata.cache()::image, 1_000).fetch(log, 0, 5);
     }
 
-    private Message batches() {
-        var partition =
-                new FetchResponseData.PartitionData().setRecords(HeapRecords.of(LogFixture.bytes(log, 0, sourceEnd)));
+    private Message batches(FetchRequestData fetch) {
+        long offset = fetch.topics().getFirst().partitions().getFirst().fetchOffset();
+        var partition = new FetchResponseData.PartitionData()
+                .setRecords(HeapRecords.of(LogFixture.bytes(log, offset, sourceEnd)));
         return new FetchResponseData()
                 .setResponses(
                         List.of(new FetchResponseData.FetchableTopicResponse().setPartitions(List.of(partition))));
