@@ -48,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A node that refuses to start must name a file; somebody does what its message asks for: gives back what was damaged,
 /// or moves its metadata away, to have it from the others.
 /// `-Dmoldau.long=true` does fifty rounds, `-Dmoldau.rounds=N` so many.
-@RunsIn({Part.CI, Part.DISK_FAULTS})
+@RunsIn({Part.CI, Part.CORRUPT_FILES})
 class DamageIT {
 
     private static final int ROUNDS = Integer.getInteger("moldau.rounds", Boolean.getBoolean("moldau.long") ? 50 : 1);
