@@ -60,7 +60,8 @@ final class PartitionReads {
     }
 
     boolean isHot(long offset) {
-        return offset >= hotMarks.from();
+        // A read near a bad sector can take seconds, which no event loop may.
+        return offset >= hotMarks.from() && log.damages().isEmpty();
     }
 
     PartitionRead read(

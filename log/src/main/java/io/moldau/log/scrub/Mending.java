@@ -50,6 +50,7 @@ public final class Mending {
     private final ByteBuffer copy = ByteBuffer.allocateDirect(CHUNK);
     private LeaderEpochHistory restored = LeaderEpochHistory.EMPTY;
     private @Nullable DiskException readError;
+    private boolean retriedBadPages;
 
     public Mending(SegmentedLog log, Swap swap, int indexIntervalBytes, SoundRecords source, CleaningPace pace) {
         this.log = log;
@@ -97,7 +98,12 @@ public final class Mending {
         }
     }
 
+    /// Each repair reads the bad pages once more, since their errors may have ended.
     private SegmentCheck checkOf(SegmentSet view, LogSegment segment, int size, long endOffset) {
+        if (!retriedBadPages) {
+            retriedBadPages = true;
+            segment.retryBadPages();
+        }
         return new SegmentCheck(segment, new SegmentCheck.Bounds(size, endOffset, view.leaderEpochs()), checking)
                 .treatingReadErrorsAsCorruption();
     }

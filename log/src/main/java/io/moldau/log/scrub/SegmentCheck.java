@@ -7,6 +7,8 @@ import io.moldau.log.storage.DiskException;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +55,7 @@ public final class SegmentCheck {
     private static final int PAGE_BYTES = 4096;
 
     /// A failing read can take seconds. After so many, the rest of the segment counts as unreadable.
-    private static final int MAX_FAILED_READS = 64;
+    private static final int MAX_BAD_PAGES = 64;
 
     private final LogSegment segment;
     private final Bounds bounds;
@@ -72,7 +74,7 @@ public final class SegmentCheck {
     private @Nullable Damage damage;
     private LogSegment.@Nullable Entries entries;
     private boolean readErrorsAreCorruption;
-    private int failedReads;
+    private Set<Integer> badPages = Set.of();
     private boolean indexUnreadable;
     private @Nullable DiskException readError;
 
@@ -181,9 +183,9 @@ public final class SegmentCheck {
         return readError;
     }
 
-    /// Whether so many reads have failed that the rest of the segment counts as unreadable without an attempt.
+    /// Whether so many pages have failed that the rest of the segment counts as unreadable without an attempt.
     boolean hasGivenUp() {
-        return failedReads >= MAX_FAILED_READS;
+        return badPages.size() >= MAX_BAD_PAGES;
     }
 
     /// Goes on behind the damage.
@@ -453,7 +455,8 @@ public final class SegmentCheck {
         // A bad sector among the bytes that were only read ahead does not count.
         if (failure != null && buffer.limit() < wanted) {
             noteReadError(failure);
-            failedReads++;
+            badPages = badPages.isEmpty() ? new HashSet<>() : badPages;
+            badPages.add((position + buffer.limit()) / PAGE_BYTES);
         }
         return buffer.limit() >= wanted;
     }
@@ -464,6 +467,9 @@ public final class SegmentCheck {
             int pageEnd = Math.min(end, done + PAGE_BYTES - (position + done) % PAGE_BYTES);
             buffer.limit(pageEnd).position(done);
             DiskException failure = tryRead(position + done);
+            if (failure != null && readErrorsAreCorruption) {
+                segment.markBadPage(position + done, failure);
+            }
             if (failure != null || buffer.hasRemaining()) {
                 buffer.position(done);
                 return failure;

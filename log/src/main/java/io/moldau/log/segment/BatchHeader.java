@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 /// looking at records or checksums. Owned by one thread.
 public final class BatchHeader {
 
-    private static final int PAGE_BYTES = 4096;
+    private static final int PAGE_BYTES = BadPageFile.PAGE_BYTES;
 
     private final LogFile file;
     private final ByteBuffer chunk;

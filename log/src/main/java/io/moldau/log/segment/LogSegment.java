@@ -28,6 +28,7 @@ public final class LogSegment {
     private final long baseOffset;
     private final LogStorage storage;
     private final LogFile file;
+    private volatile @Nullable BadPageFile withBadPages;
     private final SegmentIndexes indexes;
     private final SegmentIndexer indexer;
     private final CheckedRegions checkedRegions;
@@ -112,7 +113,20 @@ public final class LogSegment {
     }
 
     public LogFile file() {
-        return file;
+        LogFile guarded = withBadPages;
+        return guarded == null ? file : guarded;
+    }
+
+    /// Reads of the page with that byte fail without reaching the disk, until [#retryBadPages]. A race between two
+    /// callers only costs another read.
+    public void markBadPage(int position, DiskException failure) {
+        var guarded = withBadPages instanceof BadPageFile known ? known : new BadPageFile(file);
+        guarded.add(position, failure);
+        withBadPages = guarded;
+    }
+
+    public void retryBadPages() {
+        withBadPages = null;
     }
 
     public int sizeInBytes() {
@@ -419,6 +433,7 @@ public final class LogSegment {
     /// this file again, so no later force would keep the bytes from coming back.
     public void cutAt(int position) throws IOException {
         file.truncate(position);
+        retryBadPages();
         size = position;
         checkedRegions.cut(position);
         file.force();
@@ -484,13 +499,13 @@ public final class LogSegment {
 
     /// For looking at batches of this segment.
     public BatchHeader headers(ByteBuffer scratch) {
-        return new BatchHeader(file, scratch);
+        return new BatchHeader(file(), scratch);
     }
 
     /// Where the segment's batches end, found from what the index knows of the last ones; -1 if the
     /// file does not end with a whole batch.
     public long endOffsetIfWhole(ByteBuffer scratch) throws IOException {
-        var header = new BatchHeader(file, scratch);
+        var header = new BatchHeader(file(), scratch);
         var last = indexes.offsets.peekLast();
         int position = 0;
         if (last != null
@@ -522,7 +537,7 @@ public final class LogSegment {
 
     /// The checksum in the header of the batch at `position`, 0 if none begins there.
     public int crcAt(int position, ByteBuffer scratch) throws IOException {
-        var header = new BatchHeader(file, scratch);
+        var header = new BatchHeader(file(), scratch);
         return header.moveTo(position, size) ? header.crc() : 0;
     }
 

@@ -169,6 +169,28 @@ class BadSectorTest {
     }
 
     @Test
+    void onlyARepairReadsAKnownBadPageAgain() throws IOException {
+        var log = restartedLog(true);
+        log.open();
+        Path segment = file(0, SegmentFiles.LOG);
+        failHeaderOf(4, Integer.MAX_VALUE);
+
+        for (int round = 0; round < 10; round++) {
+            for (int batch = 0; batch < BATCHES; batch++) {
+                long offset = batch * (long) RECORDS;
+                assertThat(catchThrowable(() -> LogFixture.bytes(log, offset, END)) == null)
+                        .isEqualTo(batch > 4);
+            }
+            assertThat(storage.failedReads(segment))
+                    .as("all in the first round")
+                    .isEqualTo(6);
+        }
+
+        repairWithoutAReplica();
+        assertThat(storage.failedReads(segment)).isEqualTo(8);
+    }
+
+    @Test
     void aTransientErrorNeedsNoOtherReplica() throws IOException {
         var log = restartedLog(true);
         log.open();

@@ -254,6 +254,11 @@ public final class SimulatedStorage implements LogStorage {
         file(path).failingReads = count;
     }
 
+    /// How many of the reads of [#failReadsAt(Path, long)] have failed.
+    public synchronized int failedReads(Path path) throws IOException {
+        return Integer.MAX_VALUE - file(path).failingReads;
+    }
+
     /// Fails every read of every file, while writes succeed.
     public synchronized void failAllReads(boolean fail) {
         allReadsFail = fail;
