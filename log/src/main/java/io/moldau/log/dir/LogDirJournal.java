@@ -140,6 +140,10 @@ final class LogDirJournal {
                     logDir.resolve(CHECKPOINT));
             replay.forgetUnseen();
         }
+        // A power loss tears only notes that were not fsynced, and those of renames are.
+        if (lacking || (torn && replay.sameBoot)) {
+            MissedRenames.apply(storage, logDir, replay.logs);
+        }
         boolean notesMayBeMissing = damaged || lacking || torn || (!newer.isEmpty() && !replay.sameBoot);
         if (notesMayBeMissing && !(clean && newer.isEmpty())) {
             replay.logs.values().forEach(RememberedLog::machineFailed);

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @StagesFaults
@@ -80,6 +81,35 @@ class LogTrashTest {
         dirs.trash().purge(TrashNames.of(SUCCESSOR.topicId(), 0));
         dirs.runMaintenance(time.milliseconds());
         assertThat(storage.list(DIRECTORY)).noneMatch(name -> name.startsWith("trash~"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void logsKeepTheirTopicsIfTheJournalOfTheirRenamesIsLost(boolean createdAgain, boolean zeroed) throws Exception {
+        var dirs = open();
+        var first = append(dirs, ORDERS, 20);
+        first.setHighWatermark(20);
+        first.advanceLogStartOffset(10);
+        dirs.close();
+        dirs = open();
+        dirs.trash().add(ORDERS.topicPartition());
+        if (createdAgain) {
+            append(dirs, SUCCESSOR, 5);
+        }
+        storage.killProcess();
+        for (String name : storage.list(DIRECTORY)) {
+            if (name.startsWith(LogDirJournal.JOURNAL) && zeroed) {
+                storage.overwrite(DIRECTORY.resolve(name), new byte[4096]);
+            } else if (name.startsWith(LogDirJournal.JOURNAL)) {
+                storage.delete(DIRECTORY.resolve(name));
+            }
+        }
+
+        dirs = open();
+
+        assertThat(dirs.logs()).extracting(PartitionLog::topicId).doesNotContain(ID);
+        assertThat(LogFixture.records(dirs.getOrCreate(SUCCESSOR, CONFIG))).hasSize(createdAgain ? 5 : 0);
+        assertThat(dirs.getOrCreate(RENAMED, CONFIG).logEndOffset()).isEqualTo(20);
     }
 
     /// A power loss can keep a new partition's folder, and lose its `partition.metadata` and its journal entry.
