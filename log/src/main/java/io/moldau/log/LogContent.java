@@ -160,6 +160,10 @@ final class LogContent {
         return refusal() != null && unreadable instanceof UnreadableFile file ? file.path() : null;
     }
 
+    boolean wasUnreadable() {
+        return unreadable != null;
+    }
+
     // ---- opening
 
     /// Opens the files, if that has not happened. Under the lock.
@@ -195,7 +199,6 @@ final class LogContent {
                 LOG.warn("A log is offline until the next start partition={} reason={}", partition(), refusal);
             } else {
                 openFiles();
-                unreadable = null;
                 LOG.info("A log is online again after a transient read error partition={}", partition());
             }
         } catch (IOException e) {

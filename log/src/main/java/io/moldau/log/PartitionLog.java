@@ -229,6 +229,11 @@ public final class PartitionLog implements ScrubbedLog {
         return content.unreadableFile();
     }
 
+    /// Whether it has an [#unreadableFile], or has been opened since it had one.
+    public boolean wasUnreadable() {
+        return content.wasUnreadable();
+    }
+
     /// Opens the log if all of its [#unreadableFile] can be read now, and no segment was changed. Waits for the disk.
     public void retryOpen() {
         content.retryOpen();

@@ -801,6 +801,12 @@ final class ReplicaFetcher {
                         leaderId,
                         error,
                         message);
+                if (error == Errors.KAFKA_STORAGE_ERROR
+                        && it.partition.log().wasUnreadable()
+                        && !it.partition.isRetired()) {
+                    // The log is opened again when its read error ends, which may have happened already.
+                    seen = new FollowerOutcome.Failed(Errors.REPLICA_NOT_AVAILABLE, message);
+                }
                 // Loading the log may have dropped an epoch without records, for which the leader refuses the fetch.
                 if (error == Errors.OFFSET_MOVED_TO_TIERED_STORAGE
                         && !it.partition.log().isInDoubt()) {

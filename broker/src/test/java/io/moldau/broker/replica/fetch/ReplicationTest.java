@@ -19,6 +19,7 @@ import io.moldau.log.dir.TruncatedCopies;
 import io.moldau.testing.Seeds;
 import io.moldau.wire.protocol.BufferRecords;
 import io.moldau.wire.protocol.RecordBytes;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -64,6 +65,29 @@ class ReplicationTest {
                 assertThat(entries).as(broker.toString()).isEqualTo(first);
             }
         }
+    }
+
+    @Test
+    void aFollowerFetchesAgainWhenItsLogCanBeRead() throws IOException {
+        start(1, 1, 1, 2);
+        cluster.lead(1, List.of(1, 2));
+        cluster.settle();
+        broker(1).produce("a");
+        cluster.pass(1000);
+        Path segment = broker(2).partition().log().directory().resolve("00000000000000000000.log");
+        broker(2).checkpoint();
+        broker(2).crash(false);
+        broker(2).storage.failReadsAt(segment, 0);
+        broker(2).restart();
+        broker(1).produce("b");
+        cluster.pass(1000);
+        assertThat(broker(2).partition().log().unreadableFile()).isEqualTo(segment);
+
+        broker(2).storage.failReadsAt(segment, 0, 0);
+        broker(2).partition().log().retryOpen();
+        cluster.pass(5000);
+
+        assertThat(broker(2).values()).containsExactly("a", "b");
     }
 
     @Seeds(count = 20)
