@@ -122,6 +122,9 @@ public final class ReplicaRecords implements SoundRecords {
                         log.topicPartition(),
                         broker,
                         offset);
+            } else if (!partition.isr().contains(localId) && !hasLocalEpochs(log, batches.bytes())) {
+                // Only a replica that has agreed with the leader can put a difference down to compaction.
+                unknown = "this replica is not in sync, and broker " + broker + " has other leader epochs there";
             } else if (local == null || accept(local, new Replica(point.getAsLong(), batches.expiredBelow()), offset)) {
                 return batches.bytes();
             } else {
@@ -155,6 +158,14 @@ public final class ReplicaRecords implements SoundRecords {
             }
         }
         return null;
+    }
+
+    private static boolean hasLocalEpochs(SegmentedLog log, ByteBuffer batches) {
+        return log instanceof PartitionLog local
+                && RecordBatches.toList(batches.duplicate()).stream().allMatch(batch -> {
+                    int epoch = local.epochForOffset(batch.lastOffset());
+                    return epoch < 0 || epoch == batch.partitionLeaderEpoch();
+                });
     }
 
     /// For a replica outside the ISR, which is no source because it may have diverged. It cannot fetch past corrupt

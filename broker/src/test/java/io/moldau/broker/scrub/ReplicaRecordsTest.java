@@ -23,6 +23,7 @@ import io.moldau.wire.message.ListOffsetsResponseData.ListOffsetsPartitionRespon
 import io.moldau.wire.message.ListOffsetsResponseData.ListOffsetsTopicResponse;
 import io.moldau.wire.protocol.HeapRecords;
 import io.moldau.wire.protocol.Message;
+import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -51,6 +52,7 @@ class ReplicaRecordsTest {
             .publish();
     private PartitionLog log;
     private long sourceEnd = 5;
+    private int sourceEpoch = LogFixture.EPOCH;
 
     @BeforeEach
     void dropTombstones() {
@@ -131,6 +133,18 @@ class ReplicaRecordsTest {
     }
 
     @Test
+    void onlyAReplicaInSyncGetsBatchesOfAnotherEpoch() {
+        sourceEpoch++;
+        assertThat(fetch(Errors.NONE, 5)).isNotNull();
+
+        metadata.partition("t", 0, 2, List.of(1, 2), List.of(2)).publish();
+
+        assertThatThrownBy(() -> fetch(Errors.NONE, 5)).hasMessageContaining("broker 2 has other leader epochs");
+        sourceEpoch--;
+        assertThat(fetch(Errors.NONE, 5)).isNotNull();
+    }
+
+    @Test
     void aReplicaThatDoesNotRespondMayHaveTheRecords() {
         log.updateConfig(LogConfig.DEFAULTS);
         var client = new PartitionClient(
@@ -155,8 +169,11 @@ class ReplicaRecordsTest {
 
     private Message batches(FetchRequestData fetch) {
         long offset = fetch.topics().getFirst().partitions().getFirst().fetchOffset();
-        var partition = new FetchResponseData.PartitionData()
-                .setRecords(HeapRecords.of(LogFixture.bytes(log, offset, sourceEnd)));
+        ByteBuffer bytes = LogFixture.bytes(log, offset, sourceEnd);
+        if (bytes.hasRemaining()) {
+            bytes.putInt(RecordBatch.PARTITION_LEADER_EPOCH_OFFSET, sourceEpoch);
+        }
+        var partition = new FetchResponseData.PartitionData().setRecords(HeapRecords.of(bytes));
         return new FetchResponseData()
                 .setResponses(
                         List.of(new FetchResponseData.FetchableTopicResponse().setPartitions(List.of(partition))));
