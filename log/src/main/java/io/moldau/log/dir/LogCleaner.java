@@ -53,7 +53,8 @@ public final class LogCleaner {
     public record Uncleanable(
             TopicPartition partition, int failures, long retryAtMs, Path directory, long bytes, String reason) {}
 
-    private record Choice(PartitionLog log, CleaningPolicy.Verdict verdict) {}
+    /// @param truncations of the log when the verdict was reached, whose offsets mean nothing after another one
+    private record Choice(PartitionLog log, CleaningPolicy.Verdict verdict, int truncations) {}
 
     /// What a log's next compaction needs of its previous ones.
     private static final class Expiring {
@@ -170,14 +171,15 @@ public final class LogCleaner {
             if (failure != null && nowMs < failure.retryAtMs()) {
                 continue;
             }
-            var verdict = look(log, nowMs);
-            if (verdict == null) {
+            var choice = look(log, nowMs);
+            if (choice == null) {
                 continue;
             }
+            var verdict = choice.verdict();
             dirtiest = Math.max(dirtiest, verdict.dirtyRatio());
             if (verdict.due()
                     && (best == null || verdict.dirtyRatio() > best.verdict().dirtyRatio())) {
-                best = new Choice(log, verdict);
+                best = choice;
             }
         }
         if (best != null) {
@@ -191,7 +193,7 @@ public final class LogCleaner {
         return best;
     }
 
-    private CleaningPolicy.@Nullable Verdict look(PartitionLog log, long nowMs) {
+    private @Nullable Choice look(PartitionLog log, long nowMs) {
         try {
             // Most logs can be passed over without opening their files.
             if (!log.hasFiles()
@@ -200,7 +202,7 @@ public final class LogCleaner {
                 return null;
             }
             try (var view = log.pinSegments()) {
-                return view == null ? null : look(log, view, nowMs);
+                return view == null ? null : new Choice(log, look(log, view, nowMs), view.truncations());
             }
         } catch (StorageException e) {
             // The directory is offline, and has said so.
@@ -267,7 +269,7 @@ public final class LogCleaner {
             long from = choice.verdict().firstDirty();
             long upTo = choice.verdict().upTo();
             while (from < upTo) {
-                from = cleanOnce(log, from, upTo, config, workspace, pace);
+                from = cleanOnce(choice, from, config, workspace, pace);
             }
         } catch (StorageException e) {
             LOG.warn("Compaction stopped at a failing log directory path={}", e.directory());
@@ -283,15 +285,12 @@ public final class LogCleaner {
 
     /// @return where to go on; `upTo` if there is nothing more to do
     private long cleanOnce(
-            PartitionLog log,
-            long from,
-            long upTo,
-            CleanerConfig config,
-            Cleaning.Workspace workspace,
-            CleaningPace pace)
+            Choice choice, long from, CleanerConfig config, Cleaning.Workspace workspace, CleaningPace pace)
             throws IOException {
+        var log = choice.log();
+        long upTo = choice.verdict().upTo();
         try (var view = log.pinSegments()) {
-            if (view == null) {
+            if (view == null || view.truncations() != choice.truncations()) {
                 return upTo;
             }
             // A power loss must not take a record, or its commit marker, after its older values are gone.

@@ -11,10 +11,13 @@ import io.moldau.common.Uuid;
 import io.moldau.log.AppendOutcome;
 import io.moldau.log.LogConfig;
 import io.moldau.log.LogFixture;
+import io.moldau.log.LogMetrics;
 import io.moldau.log.LogSlice;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.ReadOutcome;
 import io.moldau.log.append.AppendOrigin;
+import io.moldau.log.dir.LogDirs;
+import io.moldau.log.dir.LogDirsConfig;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.MockTime;
 import io.moldau.testing.StagesFaults;
@@ -28,7 +31,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -100,6 +105,35 @@ class LogCleanerTest {
         return LogFixture.records(log()).stream()
                 .map(r -> r.offset() + ":" + CommittedReader.text(r.key()) + "=" + CommittedReader.text(r.value()))
                 .toList();
+    }
+
+    @Test
+    void aLogThatIsTruncatedAfterItWasChosenIsNotCompacted() throws IOException {
+        write("a", "committed");
+        write("b", "discarded");
+        log().roll();
+        fixture.dirs().close();
+        var chosen = new AtomicReference<PartitionLog>();
+        var dirs = LogDirs.open(
+                List.of(DIRECTORY), storage, time, LogDirsConfig.defaults(new Random(1)), new LogMetrics() {
+                    @Override
+                    public void cleanerLooked(double dirtiest, long nowMs) {
+                        PartitionLog log = Objects.requireNonNull(chosen.get());
+                        log.truncateTo(1);
+                        var uncommitted = new BatchBuilder().append(nowMs, bytes("a"), bytes("uncommitted"));
+                        log.appendAsLeader(uncommitted.build(), FIRST_EPOCH, AppendOrigin.CLIENT, nowMs);
+                        log.roll();
+                    }
+                });
+        PartitionLog log = dirs.getOrCreate(LogFixture.PARTITION, COMPACT);
+        log.setHighWatermark(2);
+        chosen.set(log);
+
+        assertThat(dirs.cleaner().cleanNext(CLEANER, CleaningPace.UNBOUNDED)).isTrue();
+
+        assertThat(LogFixture.records(log))
+                .extracting(it -> CommittedReader.text(it.value()))
+                .containsExactly("committed", "uncommitted");
     }
 
     @Test
