@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -28,15 +29,19 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A node that comes back with logs it cannot open: copied again where another replica is in sync, refused with a
 /// reason where none is.
@@ -125,6 +130,45 @@ class DamagedReplicaTest {
 
             await(() -> cluster.node(3).logDirs().get(partition) instanceof PartitionLog log
                     && log.logEndOffset() == 10_000);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {200_000, 1_200_000})
+    void aShareGroupGetsARecordThatWasCorruptedAfterTheLeaderWroteIt(int bytes) throws Exception {
+        try (TestCluster cluster =
+                        TestCluster.combined(data, 1).addBroker(DAMAGED).start();
+                Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
+                var producer = new KafkaProducer<>(
+                        Map.<String, Object>of(
+                                "bootstrap.servers", cluster.bootstrapServers(), "max.request.size", 2 * bytes),
+                        new ByteArraySerializer(),
+                        new ByteArraySerializer());
+                var consumer = new KafkaShareConsumer<>(
+                        Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers(), "group.id", "g"),
+                        new ByteArrayDeserializer(),
+                        new ByteArrayDeserializer())) {
+            set(admin, new ConfigResource(ConfigResource.Type.GROUP, "g"), "share.auto.offset.reset", "earliest");
+            admin.createTopics(List.of(new NewTopic("alone", Map.of(0, List.of(DAMAGED, 1)))
+                            .configs(Map.of("max.message.bytes", "2000000"))))
+                    .all()
+                    .get();
+            for (int i = 0; i < 5; i++) {
+                producer.send(new ProducerRecord<>("alone", new byte[bytes])).get();
+            }
+            try (var file = new RandomAccessFile(records("alone-0").toFile(), "rw")) {
+                file.seek(bytes * 3L / 2);
+                file.write(1);
+            }
+
+            var offsets = new TreeSet<Long>();
+            consumer.subscribe(List.of("alone"));
+            await(() -> {
+                consumer.poll(Duration.ofMillis(100)).forEach(record -> offsets.add(record.offset()));
+                return offsets.contains(4L);
+            });
+
+            assertThat(offsets).containsExactly(0L, 1L, 2L, 3L, 4L);
         }
     }
 

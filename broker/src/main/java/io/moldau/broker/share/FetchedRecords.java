@@ -132,6 +132,16 @@ public final class FetchedRecords {
         }
     }
 
+    /// Reads the file unless [#isInMemory].
+    public boolean hasValidChecksums() throws IOException {
+        boolean[] valid = {true};
+        forEach((batch, payload, _) -> {
+            valid[0] = isInMemory() ? batch.isCrcValid() : batch.crc() == batch.computeCrc(payload);
+            return valid[0];
+        });
+        return valid[0];
+    }
+
     interface Visitor {
         /// @param batch only its header unless [#isInMemory]; valid during the call
         /// @return whether to go on

@@ -24,6 +24,8 @@ import io.moldau.common.TopicPartition;
 import io.moldau.common.time.Time;
 import io.moldau.log.AbortedTransaction;
 import io.moldau.log.LogSlice;
+import io.moldau.log.ReadOutcome;
+import io.moldau.log.storage.StorageException;
 import io.moldau.wire.protocol.MalformedMessageException;
 import io.moldau.wire.protocol.RecordBytes;
 import java.io.IOException;
@@ -415,7 +417,8 @@ final class PendingShareFetch implements PartitionWatcher {
                 }
                 try {
                     FetchedRecords records = FetchedRecords.of(ready, aborted);
-                    if (!records.isEmpty()) {
+                    // The tail cache holds what was verified when it was appended.
+                    if (!records.isEmpty() && (!(data.records() instanceof LogSlice) || isIntact(source, records))) {
                         return new Read(source, records, ready.sizeInBytes());
                     }
                     records.release();
@@ -435,15 +438,37 @@ final class PendingShareFetch implements PartitionWatcher {
     private @Nullable Read readLargeBatch(
             Source source, LogSlice slice, List<AbortedTransaction> aborted, boolean onEventLoop) {
         try {
+            needsReader = onEventLoop;
             if (!onEventLoop) {
-                FileReads.prefetch(slice);
+                FetchedRecords records = FetchedRecords.ofLargeBatch(slice, aborted);
+                if (isIntact(source, records)) {
+                    return new Read(source, records, slice.sizeInBytes());
+                }
             }
-            return new Read(source, FetchedRecords.ofLargeBatch(slice, aborted), slice.sizeInBytes());
         } catch (IOException e) {
-            slice.release();
             answer.failed(source.id(), Errors.KAFKA_STORAGE_ERROR, "the log cannot be read");
-            return null;
         }
+        slice.release();
+        return null;
+    }
+
+    /// A share consumer rejects a batch with a wrong checksum, which is then never delivered again.
+    private boolean isIntact(Source source, FetchedRecords records) {
+        String reason = "a batch has a wrong checksum and is being repaired";
+        try {
+            if (records.hasValidChecksums()) {
+                return true;
+            }
+            // This read records the corrupt range, so that the next one ends before it.
+            if (source.share().partition().log().readVerified(source.from(), READ_BYTES)
+                    instanceof ReadOutcome.Slice(LogSlice verified)) {
+                verified.release();
+            }
+        } catch (IOException | ApiException | StorageException e) {
+            reason = "the log cannot be read: " + e.getMessage();
+        }
+        answer.failed(source.id(), Errors.KAFKA_STORAGE_ERROR, reason);
+        return false;
     }
 
     /// Releases the records if they are not.
