@@ -6,9 +6,9 @@ import io.moldau.log.producer.ProducerSnapshot;
 import io.moldau.log.recovery.PartitionMetadataFile;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.segment.TransactionIndex;
+import io.moldau.log.storage.DiskException;
 import io.moldau.log.storage.LogFile;
 import io.moldau.log.storage.LogStorage;
-import io.moldau.log.storage.NioLogStorage;
 import io.moldau.wire.protocol.MalformedMessageException;
 import io.moldau.wire.record.ControlRecord;
 import io.moldau.wire.record.DecompressionLimits;
@@ -43,13 +43,14 @@ final class LogDump {
     private static final int INDEX_ENTRY = 8;
     private static final int TIME_ENTRY = 12;
 
-    private final LogStorage storage = new NioLogStorage();
+    private final LogStorage storage;
     private final boolean batches;
     private final boolean records;
     private final Consumer<Map<String, Object>> to;
     private boolean damaged;
 
-    LogDump(boolean batches, boolean records, Consumer<Map<String, Object>> to) {
+    LogDump(LogStorage storage, boolean batches, boolean records, Consumer<Map<String, Object>> to) {
+        this.storage = storage;
         this.batches = batches;
         this.records = records;
         this.to = to;
@@ -149,7 +150,16 @@ final class LogDump {
             segment.bytes = file.size();
             long position = 0;
             while (position < segment.bytes) {
-                ByteBuffer buffer = batchAt(file, position, segment.bytes);
+                ByteBuffer buffer;
+                try {
+                    buffer = batchAt(file, position, segment.bytes);
+                } catch (DiskException e) {
+                    e.throwUnlessReadError();
+                    long next = indexedPositionAfter(log, position, segment.bytes);
+                    damage(log, position, (next - position) + " bytes are skipped: " + e.getMessage());
+                    position = next;
+                    continue;
+                }
                 if (buffer == null) {
                     damage(log, position, "the batch is incomplete, " + (segment.bytes - position) + " bytes are left");
                     break;
@@ -280,6 +290,20 @@ final class LogDump {
             count[0]++;
         });
         return count[0];
+    }
+
+    /// Where the next batch that the offset index knows begins; `end` if there is none.
+    private long indexedPositionAfter(Path log, long position, long end) throws IOException {
+        Path index = log.resolveSibling(
+                String.valueOf(log.getFileName()).replace(SegmentFiles.LOG, SegmentFiles.OFFSET_INDEX));
+        long[] next = {end};
+        if (storage.exists(index)) {
+            entries(index, INDEX_ENTRY, entry -> {
+                int indexed = entry.getInt(Integer.BYTES);
+                next[0] = indexed > position ? Math.min(next[0], indexed) : next[0];
+            });
+        }
+        return next[0];
     }
 
     /// A file of entries that are all of one size. Zeros at the end were only reserved.

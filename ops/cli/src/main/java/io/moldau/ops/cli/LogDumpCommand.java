@@ -1,5 +1,6 @@
 package io.moldau.ops.cli;
 
+import io.moldau.log.storage.NioLogStorage;
 import io.moldau.ops.json.Json;
 import io.moldau.ops.text.PlainText;
 import java.io.IOException;
@@ -54,7 +55,7 @@ final class LogDumpCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         paths.forEach(NewerDirectories::refuse);
-        var dump = new LogDump(batches || records, records, this::print);
+        var dump = new LogDump(new NioLogStorage(), batches || records, records, this::print);
         for (Path path : paths) {
             try {
                 if (Files.isDirectory(path)) {

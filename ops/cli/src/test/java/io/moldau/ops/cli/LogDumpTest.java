@@ -3,6 +3,7 @@ package io.moldau.ops.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.api.data.BreakableStorage;
 import io.moldau.wire.record.BatchBuilder;
 import io.moldau.wire.record.Compression;
 import java.io.ByteArrayOutputStream;
@@ -10,6 +11,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Map;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -73,6 +76,18 @@ class LogDumpTest {
                         "epoch  epoch: 3  startOffset: 5",
                         "segment  file: 00000000000000000005.log  baseOffset: 5  nextOffset: 8  batches: 2  records: 3"
                                 + "  bytes: " + log.toFile().length() + "  maxTimestamp: 1007  indexEntries: 1");
+    }
+
+    @Test
+    void theBatchesAfterABadSectorAreDumped() throws IOException {
+        var disk = new BreakableStorage();
+        disk.failReadsAt(log, 0);
+        var lines = new ArrayList<Map<String, Object>>();
+
+        new LogDump(disk, true, false, lines::add).file(log);
+
+        assertThat(lines).extracting(it -> it.get(LogDump.KIND)).containsExactly("DAMAGED", "batch");
+        assertThat(lines.getLast()).containsEntry("baseOffset", 7L);
     }
 
     @Test
