@@ -3,6 +3,7 @@ package io.moldau.log.dir;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
 import io.moldau.log.recovery.PartitionMetadataFile;
+import io.moldau.log.storage.DerivedFiles;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -10,6 +11,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,7 +30,9 @@ final class MissedRenames {
         for (String name : storage.list(logDir)) {
             int dash = name.lastIndexOf('-');
             if (dash >= 0 && storage.isDirectory(logDir.resolve(name))) {
-                Uuid id = PartitionMetadataFile.read(storage, logDir.resolve(name));
+                Uuid id = Objects.requireNonNullElse(
+                        DerivedFiles.read(storage, () -> PartitionMetadataFile.read(storage, logDir.resolve(name))),
+                        Uuid.ZERO);
                 idOfFolder.put(name, id);
                 present.add(id + name.substring(dash));
             }

@@ -341,6 +341,20 @@ class BadSectorTest {
     }
 
     @Test
+    void oneInAPartitionsTopicIdDoesNotStopAStartWithoutAJournal() throws IOException {
+        restartedLog(true);
+        storage.killProcess();
+        for (String name : storage.list(DamagedLog.DIRECTORY)) {
+            if (name.startsWith("moldau-log-journal-")) {
+                storage.delete(DamagedLog.DIRECTORY.resolve(name));
+            }
+        }
+        storage.failReadsAt(DamagedLog.PARTITION.resolve("partition.metadata"), 0);
+
+        assertThat(LogFixture.batches(fixture.reopen())).hasSize(BATCHES + 1);
+    }
+
+    @Test
     void oneInATransactionIndexFailsTheDirectoryUntilAStartRebuildsIt() throws IOException {
         fixture.append(fixture.producerBatch(9, 0, 0, 1, true));
         var abort = ControlRecord.endTransactionBatch(
