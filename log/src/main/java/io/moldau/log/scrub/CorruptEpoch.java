@@ -27,8 +27,10 @@ final class CorruptEpoch {
         }
         RecordBatch batch = new RecordBatch().wrapHeader(header.flip(), 0);
         int epoch = epochs.epochForOffset(batch.baseOffset());
+        int previous = epochs.epochForOffset(damage.fromOffset() - 1);
         // An epoch between those of its neighbors could be right, and the history or the offset wrong.
-        boolean outOfOrder = batch.partitionLeaderEpoch() < Math.max(0, epochs.epochForOffset(damage.fromOffset() - 1))
+        boolean outOfOrder = batch.partitionLeaderEpoch()
+                        < Math.max(0, previous >= 0 ? previous : epochs.epochForOffset(damage.fromOffset()))
                 || batch.partitionLeaderEpoch() > epochs.epochForOffset(damage.toOffset());
         if (epoch < 0 || !outOfOrder || !damage.holds(batch.baseOffset()) || !damage.holds(batch.lastOffset())) {
             return null;

@@ -500,6 +500,16 @@ class MendingTest {
     }
 
     @Test
+    void aFlippedEpochAtTheLogStartIsRepaired() throws IOException {
+        var damaged = withEpochs(1, 1, 1);
+        damaged.log().setHighWatermark(3);
+        damaged.log().advanceLogStartOffset(1);
+        flipInSecondBatch(damaged, RecordBatch.PARTITION_LEADER_EPOCH_OFFSET + 3, 0);
+
+        assertThat(afterRepairWithoutAReplica(damaged)).isEmpty();
+    }
+
+    @Test
     void anEpochIsNotCorrectedInABatchWithAWrongChecksum() throws IOException {
         var damaged = withEpochs(1, 1, 1);
         flipInSecondBatch(damaged, RecordBatch.PARTITION_LEADER_EPOCH_OFFSET, 0);
