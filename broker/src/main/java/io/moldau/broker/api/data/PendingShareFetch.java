@@ -412,7 +412,7 @@ final class PendingShareFetch implements PartitionWatcher {
                 try {
                     ready = services.files().inMemory(data.records());
                 } catch (IOException e) {
-                    answer.failed(source.id(), Errors.KAFKA_STORAGE_ERROR, "the log cannot be read");
+                    failAndRepair(source, e.getMessage());
                     return null;
                 }
                 try {
@@ -446,7 +446,7 @@ final class PendingShareFetch implements PartitionWatcher {
                 }
             }
         } catch (IOException e) {
-            answer.failed(source.id(), Errors.KAFKA_STORAGE_ERROR, "the log cannot be read");
+            failAndRepair(source, e.getMessage());
         }
         slice.release();
         return null;
@@ -454,21 +454,28 @@ final class PendingShareFetch implements PartitionWatcher {
 
     /// A share consumer rejects a batch with a wrong checksum, which is then never delivered again.
     private boolean isIntact(Source source, FetchedRecords records) {
-        String reason = "a batch has a wrong checksum and is being repaired";
         try {
             if (records.hasValidChecksums()) {
                 return true;
             }
-            // This read records the corrupt range, so that the next one ends before it.
+            failAndRepair(source, "a batch has a wrong checksum");
+        } catch (IOException e) {
+            failAndRepair(source, e.getMessage());
+        }
+        return false;
+    }
+
+    /// A verified read records the corrupt range, so that it is repaired and the next read ends before it.
+    private void failAndRepair(Source source, @Nullable String cause) {
+        answer.failed(source.id(), Errors.KAFKA_STORAGE_ERROR, "the log cannot be read: " + cause);
+        try {
             if (source.share().partition().log().readVerified(source.from(), READ_BYTES)
                     instanceof ReadOutcome.Slice(LogSlice verified)) {
                 verified.release();
             }
-        } catch (IOException | ApiException | StorageException e) {
-            reason = "the log cannot be read: " + e.getMessage();
+        } catch (ApiException | StorageException e) {
+            LOG.debug("The log confirms a failed share fetch partition={}", source.id(), e);
         }
-        answer.failed(source.id(), Errors.KAFKA_STORAGE_ERROR, reason);
-        return false;
     }
 
     /// Releases the records if they are not.
