@@ -140,8 +140,7 @@ final class LogDirJournal {
                     logDir.resolve(CHECKPOINT));
             replay.forgetUnseen();
         }
-        // A power loss tears only notes that were not fsynced, and those of renames are.
-        if (lacking || (torn && replay.sameBoot)) {
+        if (lacking || torn) {
             MissedRenames.apply(storage, logDir, replay.logs);
         }
         boolean notesMayBeMissing = damaged || lacking || torn || (!newer.isEmpty() && !replay.sameBoot);

@@ -550,6 +550,11 @@ public final class LogDirs implements AutoCloseable {
             log.abandon();
             return;
         }
+        if ((log.isInDoubt() || log.refusal() != null)
+                && MissedRenames.mayBeOfAnotherTopic(environment.storage(), log)) {
+            setFilesAside(log);
+            return;
+        }
         var renamed =
                 log.renameForDeletion(LogDirectory.deletionName(log.topicPartition(), Uuid.random(config.random())));
         if (renamed != null) {

@@ -2,6 +2,7 @@ package io.moldau.log.dir;
 
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
+import io.moldau.log.PartitionLog;
 import io.moldau.log.recovery.PartitionMetadataFile;
 import io.moldau.log.storage.DerivedFiles;
 import io.moldau.log.storage.LogStorage;
@@ -15,13 +16,25 @@ import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Corrects a checkpoint whose journal is lost. Topics may have been deleted, undeleted or created again since, and a
+/// Corrects a checkpoint whose journal is lost or torn. Topics may have been deleted, undeleted or created again since,
+/// and a
 /// log under another topic's id would be deleted with that topic.
 final class MissedRenames {
 
     private static final Logger LOG = LoggerFactory.getLogger(MissedRenames.class);
 
     private MissedRenames() {}
+
+    /// Whether the folder fails to confirm the topic id that the journal has for a log that was never opened.
+    static boolean mayBeOfAnotherTopic(LogStorage storage, PartitionLog log) {
+        try {
+            Uuid found = PartitionMetadataFile.read(storage, log.directory());
+            return !found.equals(Uuid.ZERO) && !found.equals(log.topicId());
+        } catch (IOException e) {
+            LOG.warn("The topic id of a log cannot be read partition={} cause={}", log.topicPartition(), e.toString());
+            return true;
+        }
+    }
 
     /// Reads every `partition.metadata`. An entry whose folder is just missing stays, so that its loss is reported.
     static void apply(LogStorage storage, Path logDir, Map<TopicPartition, RememberedLog> logs) throws IOException {

@@ -25,6 +25,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -110,6 +111,32 @@ class LogTrashTest {
         assertThat(dirs.logs()).extracting(PartitionLog::topicId).doesNotContain(ID);
         assertThat(LogFixture.records(dirs.getOrCreate(SUCCESSOR, CONFIG))).hasSize(createdAgain ? 5 : 0);
         assertThat(dirs.getOrCreate(RENAMED, CONFIG).logEndOffset()).isEqualTo(20);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aTopicIsNotDeletedAsItsPredecessorAfterARebootWithAShortJournal(boolean torn) throws Exception {
+        var dirs = open();
+        append(dirs, ORDERS, 20).flush();
+        dirs.checkpoint();
+        Path journal = DIRECTORY.resolve(storage.list(DIRECTORY).stream()
+                .filter(name -> name.startsWith(LogDirJournal.JOURNAL))
+                .findFirst()
+                .orElseThrow());
+        byte[] earlier = storage.readAll(journal);
+        dirs.delete(ORDERS.topicPartition());
+        append(dirs, SUCCESSOR, 5).flush();
+        storage.cutPower(SimulatedStorage.Unforced.LOST);
+        storage.overwrite(journal, Arrays.copyOf(earlier, earlier.length + (torn ? 512 : 0)));
+
+        dirs = open();
+
+        if (torn) {
+            assertThat(LogFixture.records(dirs.getOrCreate(SUCCESSOR, CONFIG))).hasSize(5);
+        } else {
+            dirs.delete(ORDERS.topicPartition());
+            assertThat(dirs.strays().get(DIRECTORY)).hasSize(1);
+        }
     }
 
     /// A power loss can keep a new partition's folder, and lose its `partition.metadata` and its journal entry.
