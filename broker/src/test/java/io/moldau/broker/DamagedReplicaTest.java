@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// A node that comes back with logs it cannot open: copied again where another replica is in sync, refused with a
 /// reason where none is.
@@ -134,8 +134,8 @@ class DamagedReplicaTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {200_000, 1_200_000})
-    void aShareGroupGetsARecordThatWasCorruptedAfterTheLeaderWroteIt(int bytes) throws Exception {
+    @CsvSource({"200000, 2", "1200000, 2", "200000, 1"})
+    void aShareGroupSkipsACorruptRecordOnlyIfNoReplicaHasIt(int bytes, int replicas) throws Exception {
         try (TestCluster cluster =
                         TestCluster.combined(data, 1).addBroker(DAMAGED).start();
                 Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
@@ -149,7 +149,8 @@ class DamagedReplicaTest {
                         new ByteArrayDeserializer(),
                         new ByteArrayDeserializer())) {
             set(admin, new ConfigResource(ConfigResource.Type.GROUP, "g"), "share.auto.offset.reset", "earliest");
-            admin.createTopics(List.of(new NewTopic("alone", Map.of(0, List.of(DAMAGED, 1)))
+            admin.createTopics(List.of(new NewTopic(
+                                    "alone", Map.of(0, List.of(DAMAGED, 1).subList(0, replicas)))
                             .configs(Map.of("max.message.bytes", "2000000"))))
                     .all()
                     .get();
@@ -168,7 +169,7 @@ class DamagedReplicaTest {
                 return offsets.contains(4L);
             });
 
-            assertThat(offsets).containsExactly(0L, 1L, 2L, 3L, 4L);
+            assertThat(offsets).contains(0L, 2L, 3L, 4L).hasSize(replicas == 1 ? 4 : 5);
         }
     }
 

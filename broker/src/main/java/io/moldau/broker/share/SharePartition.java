@@ -17,6 +17,7 @@ import io.moldau.common.time.Time;
 import io.moldau.common.time.Timer;
 import io.moldau.common.time.TimerTask;
 import io.moldau.log.BatchReader;
+import io.moldau.log.scrub.Damage;
 import io.moldau.log.storage.StorageException;
 import io.moldau.wire.protocol.MalformedMessageException;
 import io.moldau.wire.record.DecompressionLimitException;
@@ -604,6 +605,26 @@ public final class SharePartition implements PartitionWatcher {
         }
         verifiedBatch = first.first();
         return true;
+    }
+
+    /// Skips corrupt records at that offset that no replica could supply. Unlike a consumer, a share group cannot seek.
+    ///
+    /// @return whether there were any
+    public boolean passOverLost(long readFrom) {
+        for (Damage range : partition.log().damages()) {
+            if (range.hopeless() && range.holds(readFrom)) {
+                long last = Math.min(range.toOffset(), partition.highWatermark()) - 1;
+                LOG.error(
+                        "A share group skips corrupt records key={} offsets={}-{} reason={}",
+                        key,
+                        readFrom,
+                        last,
+                        range.what());
+                passOver(readFrom, last);
+                return true;
+            }
+        }
+        return false;
     }
 
     private void passOver(long readFrom, long last) {

@@ -427,7 +427,13 @@ final class PendingShareFetch implements PartitionWatcher {
                     answer.failed(source.id(), Errors.CORRUPT_MESSAGE, e.getMessage());
                 }
             }
-            case PartitionRead.Failed failed -> answer.failed(source.id(), failed.error(), "the log cannot be read");
+            case PartitionRead.Failed failed -> {
+                if (failed.error() == Errors.CORRUPT_MESSAGE && source.share().passOverLost(source.from())) {
+                    passedOver = true;
+                } else {
+                    answer.failed(source.id(), failed.error(), "the log cannot be read");
+                }
+            }
             // It was deleted meanwhile, of which the share partition hears, too.
             case PartitionRead.OutOfRange ignored -> source.share().partitionChanged(0);
             default -> {}
