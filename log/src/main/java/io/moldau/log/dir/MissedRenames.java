@@ -23,6 +23,8 @@ final class MissedRenames {
 
     private static final Logger LOG = LoggerFactory.getLogger(MissedRenames.class);
 
+    private static final int MAX_CORRUPT_BITS = 24;
+
     private MissedRenames() {}
 
     /// Whether the folder fails to confirm the topic id that the journal has for a log that was never opened.
@@ -34,6 +36,13 @@ final class MissedRenames {
             LOG.warn("The topic id of a log cannot be read partition={} cause={}", log.topicPartition(), e.toString());
             return true;
         }
+    }
+
+    /// The file has no checksum. Two random ids differ in about 64 bits, a corrupt one in few: that log is refused.
+    private static boolean isAnotherTopic(Uuid found, Uuid remembered) {
+        int differentBits = Long.bitCount(found.mostSignificantBits() ^ remembered.mostSignificantBits())
+                + Long.bitCount(found.leastSignificantBits() ^ remembered.leastSignificantBits());
+        return !found.equals(Uuid.ZERO) && differentBits > MAX_CORRUPT_BITS;
     }
 
     /// Reads every `partition.metadata`. An entry whose folder is just missing stays, so that its loss is reported.
@@ -54,7 +63,7 @@ final class MissedRenames {
             TopicPartition partition = entry.getKey();
             Uuid remembered = entry.getValue().topicId;
             Uuid found = idOfFolder.get(partition.toString());
-            if (remembered.equals(Uuid.ZERO) || remembered.equals(found) || Uuid.ZERO.equals(found)) {
+            if (remembered.equals(Uuid.ZERO) || (found != null && !isAnotherTopic(found, remembered))) {
                 continue;
             }
             if (found != null) {

@@ -39,7 +39,8 @@ class LogTrashTest {
     private static final Uuid ID = new Uuid(1, 2);
     private static final TopicIdPartition ORDERS = new TopicIdPartition(ID, new TopicPartition("orders", 0));
     private static final TopicIdPartition RENAMED = new TopicIdPartition(ID, new TopicPartition("renamed", 0));
-    private static final TopicIdPartition SUCCESSOR = new TopicIdPartition(new Uuid(3, 4), ORDERS.topicPartition());
+    private static final TopicIdPartition SUCCESSOR =
+            new TopicIdPartition(Uuid.random(new Random(1)), ORDERS.topicPartition());
     private static final LogConfig CONFIG =
             LogConfig.DEFAULTS.toBuilder().segmentBytes(600).build();
 
@@ -137,6 +138,23 @@ class LogTrashTest {
             dirs.delete(ORDERS.topicPartition());
             assertThat(dirs.strays().get(DIRECTORY)).hasSize(1);
         }
+    }
+
+    @Test
+    void aCorruptTopicIdIsNotTakenForAnotherTopicWhenTheJournalIsLost() throws Exception {
+        var dirs = open();
+        append(dirs, ORDERS, 20);
+        dirs.close();
+        open();
+        storage.killProcess();
+        for (String name : storage.list(DIRECTORY)) {
+            if (name.startsWith(LogDirJournal.JOURNAL)) {
+                storage.delete(DIRECTORY.resolve(name));
+            }
+        }
+        PartitionMetadataFile.write(storage, DIRECTORY.resolve("orders-0"), new Uuid(1, 3));
+
+        assertThatThrownBy(open().getOrCreate(ORDERS, CONFIG)::open).hasMessageContaining("partition.metadata");
     }
 
     /// A power loss can keep a new partition's folder, and lose its `partition.metadata` and its journal entry.
