@@ -134,8 +134,15 @@ class DamagedReplicaTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"200000, 2", "1200000, 2", "200000, 1"})
-    void aShareGroupSkipsACorruptRecordOnlyIfNoReplicaHasIt(int bytes, int replicas) throws Exception {
+    @CsvSource({
+        "200000, 2, 500, false",
+        "1200000, 2, 500, false",
+        "200000, 1, 500, false",
+        "200000, 2, 6, false",
+        "200000, 2, 6, true"
+    })
+    void aShareGroupSkipsACorruptRecordOnlyIfNoReplicaHasIt(int bytes, int replicas, int position, boolean queue)
+            throws Exception {
         try (TestCluster cluster =
                         TestCluster.combined(data, 1).addBroker(DAMAGED).start();
                 Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
@@ -151,14 +158,15 @@ class DamagedReplicaTest {
             set(admin, new ConfigResource(ConfigResource.Type.GROUP, "g"), "share.auto.offset.reset", "earliest");
             admin.createTopics(List.of(new NewTopic(
                                     "alone", Map.of(0, List.of(DAMAGED, 1).subList(0, replicas)))
-                            .configs(Map.of("max.message.bytes", "2000000"))))
+                            .configs(Map.of(
+                                    "max.message.bytes", "2000000", "moldau.queue.headers", Boolean.toString(queue)))))
                     .all()
                     .get();
             for (int i = 0; i < 5; i++) {
                 producer.send(new ProducerRecord<>("alone", new byte[bytes])).get();
             }
             try (var file = new RandomAccessFile(records("alone-0").toFile(), "rw")) {
-                file.seek(bytes * 3L / 2);
+                file.seek(file.length() / 5 + position);
                 file.write(1);
             }
 

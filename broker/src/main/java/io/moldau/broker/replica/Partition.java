@@ -101,6 +101,7 @@ public final class Partition {
     private volatile Leadership leadership = Leadership.unknown();
 
     private volatile boolean retired;
+    private volatile boolean soleReplica;
 
     /// The election that waits until the log agrees with the tier. Written inside the mailbox.
     volatile @Nullable PartitionRegistration deferredElection;
@@ -167,6 +168,11 @@ public final class Partition {
 
     public int leaderEpoch() {
         return role.leaderEpoch();
+    }
+
+    /// Whether this node leads, and neither another replica nor a tier can have its records.
+    public boolean isOnlyCopy() {
+        return soleReplica && isLeader() && !settings.tier().enabled();
     }
 
     /// The broker that leads, -1 if none does or this node does not know.
@@ -253,6 +259,7 @@ public final class Partition {
             return;
         }
         settings = topicSettings;
+        soleReplica = registration.replicas().size() == 1;
         countedReplicas = registration.placed().countedReplicas(registration.replicas(), registration.addingReplicas());
         flushes.flushIfDue();
         long now = services.time().nanoseconds();

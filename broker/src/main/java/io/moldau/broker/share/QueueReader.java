@@ -5,6 +5,7 @@ import io.moldau.broker.replica.FileReads;
 import io.moldau.broker.replica.MemorySource;
 import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.PartitionRead;
+import io.moldau.broker.replica.ReadMode;
 import io.moldau.common.ApiException;
 import io.moldau.log.AbortedTransaction;
 import io.moldau.log.BatchReader;
@@ -330,7 +331,18 @@ final class QueueReader {
 
     /// @return null if the records are deleted, not committed yet, or being downloaded
     private @Nullable FetchedRecords read(long offset, int maxBytes, FetchIsolation isolation) throws IOException {
-        PartitionRead read = partition.read(offset, maxBytes, true, isolation, -1, -1, onlyAsLeader);
+        FetchedRecords records = read(offset, maxBytes, isolation, ReadMode.PLAIN);
+        if (records == null || records.isContiguousFrom(offset)) {
+            return records;
+        }
+        // The jobs in a gap are never delivered, so the log has to confirm it.
+        records.release();
+        return read(offset, maxBytes, isolation, ReadMode.VERIFIED);
+    }
+
+    private @Nullable FetchedRecords read(long offset, int maxBytes, FetchIsolation isolation, ReadMode mode)
+            throws IOException {
+        PartitionRead read = partition.read(offset, maxBytes, true, isolation, -1, -1, onlyAsLeader, mode);
         if (read instanceof PartitionRead.Failed failed) {
             throw new ApiException(failed.error(), "the log cannot be read: " + failed.error());
         }

@@ -18,6 +18,7 @@ import io.moldau.common.time.Timer;
 import io.moldau.common.time.TimerTask;
 import io.moldau.log.BatchReader;
 import io.moldau.log.scrub.Damage;
+import io.moldau.log.scrub.LostBatch;
 import io.moldau.log.storage.StorageException;
 import io.moldau.wire.protocol.MalformedMessageException;
 import io.moldau.wire.record.DecompressionLimitException;
@@ -607,12 +608,12 @@ public final class SharePartition implements PartitionWatcher {
         return true;
     }
 
-    /// Skips corrupt records at that offset that no replica could supply. Unlike a consumer, a share group cannot seek.
+    /// Skips a batch with a wrong checksum, since a share group cannot seek. Not on an event loop.
     ///
-    /// @return whether there were any
-    public boolean passOverLost(long readFrom) {
+    /// @return whether there was one at that offset
+    public boolean passOverLost(long readFrom) throws IOException {
         for (Damage range : partition.log().damages()) {
-            if (range.hopeless() && range.holds(readFrom)) {
+            if (range.hopeless() && range.holds(readFrom) && LostBatch.isProven(partition.log(), range)) {
                 long last = Math.min(range.toOffset(), partition.highWatermark()) - 1;
                 LOG.error(
                         "A share group skips corrupt records key={} offsets={}-{} reason={}",

@@ -191,6 +191,20 @@ class BadSectorTest {
     }
 
     @Test
+    void onlyASingleBatchWithAWrongChecksumIsProvenLost() throws IOException {
+        var log = restartedLog(true);
+        log.open();
+        storage.flipBit(file(0, SegmentFiles.LOG), 8L * RecordBatch.HEADER_SIZE);
+        failHeaderOf(4, Integer.MAX_VALUE);
+        assertThat(fixture.dirs().scrubber().scrubNext(CleaningPace.UNBOUNDED, 1))
+                .isTrue();
+
+        assertThat(log.damages()).hasSize(2);
+        assertThat(LostBatch.isProven(log, log.damages().getFirst())).isTrue();
+        assertThat(LostBatch.isProven(log, log.damages().getLast())).isFalse();
+    }
+
+    @Test
     void aTransientErrorNeedsNoOtherReplica() throws IOException {
         var log = restartedLog(true);
         log.open();

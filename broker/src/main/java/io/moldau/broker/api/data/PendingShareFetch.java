@@ -7,6 +7,7 @@ import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.PartitionRead;
 import io.moldau.broker.replica.PartitionRegistry;
 import io.moldau.broker.replica.PartitionWatcher;
+import io.moldau.broker.replica.ReadMode;
 import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.share.AcquiredRecords;
 import io.moldau.broker.share.FetchedRecords;
@@ -24,8 +25,6 @@ import io.moldau.common.TopicPartition;
 import io.moldau.common.time.Time;
 import io.moldau.log.AbortedTransaction;
 import io.moldau.log.LogSlice;
-import io.moldau.log.ReadOutcome;
-import io.moldau.log.storage.StorageException;
 import io.moldau.wire.protocol.MalformedMessageException;
 import io.moldau.wire.protocol.RecordBytes;
 import java.io.IOException;
@@ -86,7 +85,7 @@ final class PendingShareFetch implements PartitionWatcher {
             long from,
             @Nullable QueuePartition queue) {}
 
-    private record Read(Source source, FetchedRecords records, int bytes) {}
+    private record Read(Source source, FetchedRecords records, int bytes, boolean fromFile) {}
 
     private final Services services;
     private final RequestContext context;
@@ -384,7 +383,7 @@ final class PendingShareFetch implements PartitionWatcher {
             if (source.queue() != null) {
                 return true;
             }
-            if (!(locate(source, terms.maxBytes(), true) instanceof PartitionRead.Data data)) {
+            if (!(locate(source, terms.maxBytes(), true, ReadMode.PLAIN) instanceof PartitionRead.Data data)) {
                 return true; // the read tells what is wrong
             }
             total += data.records().sizeInBytes();
@@ -396,39 +395,73 @@ final class PendingShareFetch implements PartitionWatcher {
         return false;
     }
 
-    private PartitionRead locate(Source source, int maxBytes, boolean atLeastOne) {
-        return source.share().partition().read(source.from(), maxBytes, atLeastOne, isolation(), -1, -1, true);
+    private PartitionRead locate(Source source, int maxBytes, boolean atLeastOne, ReadMode mode) {
+        return source.share().partition().read(source.from(), maxBytes, atLeastOne, isolation(), -1, -1, true, mode);
     }
 
+    /// A group never gets the offsets of a gap again, nor a batch that its consumer rejects for the checksum. So in
+    /// doubt the log verifies the batches: it ends the read before corrupt ones, and has them repaired.
     private @Nullable Read read(Source source, int maxBytes, boolean atLeastOne, boolean onEventLoop) {
-        switch (locate(source, maxBytes, atLeastOne)) {
+        try {
+            Read read = load(source, locate(source, maxBytes, atLeastOne, ReadMode.PLAIN), onEventLoop);
+            if (read == null || releaseUnlessIntact(read)) {
+                return read;
+            }
+        } catch (IOException | MalformedMessageException e) {
+            LOG.debug("A share fetch is repeated with verification partition={}", source.id(), e);
+        }
+        try {
+            return load(source, locate(source, maxBytes, atLeastOne, ReadMode.VERIFIED), onEventLoop);
+        } catch (IOException e) {
+            answer.failed(source.id(), Errors.KAFKA_STORAGE_ERROR, "the log cannot be read: " + e.getMessage());
+        } catch (MalformedMessageException e) {
+            answer.failed(source.id(), Errors.CORRUPT_MESSAGE, e.getMessage());
+        }
+        return null;
+    }
+
+    /// @return whether the records are intact, as those of the tail cache always are
+    private static boolean releaseUnlessIntact(Read read) throws IOException {
+        FetchedRecords records = read.records();
+        boolean intact = false;
+        try {
+            intact =
+                    !read.fromFile() || (records.isContiguousFrom(read.source().from()) && records.hasValidChecksums());
+            return intact;
+        } finally {
+            if (!intact) {
+                records.release();
+            }
+        }
+    }
+
+    private @Nullable Read load(Source source, PartitionRead located, boolean onEventLoop) throws IOException {
+        switch (located) {
             case PartitionRead.Data data
             when data.records().sizeInBytes() > 0 -> {
                 List<AbortedTransaction> aborted = data.aborted() == null ? List.of() : data.aborted();
                 if (data.records() instanceof LogSlice slice && slice.sizeInBytes() > READ_BYTES) {
                     return readLargeBatch(source, slice, aborted, onEventLoop);
                 }
-                RecordBytes ready;
-                try {
-                    ready = services.files().inMemory(data.records());
-                } catch (IOException e) {
-                    failAndRepair(source, e.getMessage());
-                    return null;
-                }
+                RecordBytes ready = services.files().inMemory(data.records());
                 try {
                     FetchedRecords records = FetchedRecords.of(ready, aborted);
-                    // The tail cache holds what was verified when it was appended.
-                    if (!records.isEmpty() && (!(data.records() instanceof LogSlice) || isIntact(source, records))) {
-                        return new Read(source, records, ready.sizeInBytes());
+                    if (!records.isEmpty()) {
+                        return new Read(source, records, ready.sizeInBytes(), data.records() instanceof LogSlice);
                     }
                     records.release();
                 } catch (MalformedMessageException e) {
                     FileReads.release(ready);
-                    answer.failed(source.id(), Errors.CORRUPT_MESSAGE, e.getMessage());
+                    throw e;
                 }
             }
             case PartitionRead.Failed failed -> {
-                if (failed.error() == Errors.CORRUPT_MESSAGE && source.share().passOverLost(source.from())) {
+                // A skip is final, while another copy may supply the records at a later attempt.
+                boolean maySkip = failed.error() == Errors.CORRUPT_MESSAGE
+                        && source.share().partition().isOnlyCopy();
+                if (maySkip && onEventLoop) {
+                    needsReader = true;
+                } else if (maySkip && source.share().passOverLost(source.from())) {
                     passedOver = true;
                 } else {
                     answer.failed(source.id(), failed.error(), "the log cannot be read");
@@ -441,46 +474,19 @@ final class PendingShareFetch implements PartitionWatcher {
         return null;
     }
 
+    /// Not on an event loop, since its checksum is computed from the file.
     private @Nullable Read readLargeBatch(
-            Source source, LogSlice slice, List<AbortedTransaction> aborted, boolean onEventLoop) {
-        try {
-            needsReader = onEventLoop;
-            if (!onEventLoop) {
-                FetchedRecords records = FetchedRecords.ofLargeBatch(slice, aborted);
-                if (isIntact(source, records)) {
-                    return new Read(source, records, slice.sizeInBytes());
-                }
-            }
-        } catch (IOException e) {
-            failAndRepair(source, e.getMessage());
+            Source source, LogSlice slice, List<AbortedTransaction> aborted, boolean onEventLoop) throws IOException {
+        if (onEventLoop) {
+            needsReader = true;
+            slice.release();
+            return null;
         }
-        slice.release();
-        return null;
-    }
-
-    /// A share consumer rejects a batch with a wrong checksum, which is then never delivered again.
-    private boolean isIntact(Source source, FetchedRecords records) {
         try {
-            if (records.hasValidChecksums()) {
-                return true;
-            }
-            failAndRepair(source, "a batch has a wrong checksum");
-        } catch (IOException e) {
-            failAndRepair(source, e.getMessage());
-        }
-        return false;
-    }
-
-    /// A verified read records the corrupt range, so that it is repaired and the next read ends before it.
-    private void failAndRepair(Source source, @Nullable String cause) {
-        answer.failed(source.id(), Errors.KAFKA_STORAGE_ERROR, "the log cannot be read: " + cause);
-        try {
-            if (source.share().partition().log().readVerified(source.from(), READ_BYTES)
-                    instanceof ReadOutcome.Slice(LogSlice verified)) {
-                verified.release();
-            }
-        } catch (ApiException | StorageException e) {
-            LOG.debug("The log confirms a failed share fetch partition={}", source.id(), e);
+            return new Read(source, FetchedRecords.ofLargeBatch(slice, aborted), slice.sizeInBytes(), true);
+        } catch (IOException | RuntimeException e) {
+            slice.release();
+            throw e;
         }
     }
 
