@@ -23,6 +23,24 @@ public record FetchedBatches(List<Batch> batches) {
         return batches.getLast().last();
     }
 
+    /// Whether the batches hold every offset from this one on, each once. Otherwise they were compacted, or a base
+    /// offset is corrupt, which no checksum covers.
+    boolean isContiguousFrom(long offset) {
+        long next = Math.min(offset, first());
+        for (Batch batch : batches) {
+            if (batch.first() != next) {
+                return false;
+            }
+            next = batch.last() + 1;
+        }
+        return true;
+    }
+
+    /// As [#isContiguousFrom], but a batch that begins before the offset needs a successor to show that it really does.
+    public boolean hasProvenOffsetsFrom(long offset) {
+        return isContiguousFrom(offset) && (first() == offset || batches.size() > 1);
+    }
+
     /// The end of the batch that `offset` is in, or `offset` itself if it is in none.
     long endOfBatchAt(long offset) {
         for (Batch batch : batches) {

@@ -132,19 +132,6 @@ public final class FetchedRecords {
         }
     }
 
-    /// Whether the batches hold every offset from this one on, each once. Otherwise they were compacted, or a base
-    /// offset is corrupt, which no checksum covers.
-    public boolean isContiguousFrom(long offset) {
-        long next = Math.min(offset, batches.first());
-        for (FetchedBatches.Batch batch : batches.batches()) {
-            if (batch.first() != next) {
-                return false;
-            }
-            next = batch.last() + 1;
-        }
-        return true;
-    }
-
     /// Reads the file unless [#isInMemory].
     public boolean hasValidChecksums() throws IOException {
         boolean[] valid = {true};
@@ -209,7 +196,7 @@ public final class FetchedRecords {
         return density;
     }
 
-    FetchedBatches batches() {
+    public FetchedBatches batches() {
         return batches;
     }
 

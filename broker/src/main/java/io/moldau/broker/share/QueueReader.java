@@ -332,7 +332,7 @@ final class QueueReader {
     /// @return null if the records are deleted, not committed yet, or being downloaded
     private @Nullable FetchedRecords read(long offset, int maxBytes, FetchIsolation isolation) throws IOException {
         FetchedRecords records = read(offset, maxBytes, isolation, ReadMode.PLAIN);
-        if (records == null || records.isContiguousFrom(offset)) {
+        if (records == null || records.batches().isContiguousFrom(offset)) {
             return records;
         }
         // The jobs in a gap are never delivered, so the log has to confirm it.

@@ -425,8 +425,8 @@ final class PendingShareFetch implements PartitionWatcher {
         FetchedRecords records = read.records();
         boolean intact = false;
         try {
-            intact =
-                    !read.fromFile() || (records.isContiguousFrom(read.source().from()) && records.hasValidChecksums());
+            intact = !read.fromFile()
+                    || (records.batches().hasProvenOffsetsFrom(read.source().from()) && records.hasValidChecksums());
             return intact;
         } finally {
             if (!intact) {
