@@ -17,8 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Corrects a checkpoint whose journal is lost or torn. Topics may have been deleted, undeleted or created again since,
-/// and a
-/// log under another topic's id would be deleted with that topic.
+/// and a log under another topic's id would be deleted with that topic.
 final class MissedRenames {
 
     private static final Logger LOG = LoggerFactory.getLogger(MissedRenames.class);
