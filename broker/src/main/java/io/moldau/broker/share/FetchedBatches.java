@@ -23,9 +23,9 @@ public record FetchedBatches(List<Batch> batches) {
         return batches.getLast().last();
     }
 
-    /// Whether the batches hold every offset from this one on, each once. Otherwise they were compacted, or a base
-    /// offset is corrupt, which no checksum covers.
-    boolean isContiguousFrom(long offset) {
+    /// Whether the batches hold every offset from this one on, each once. No checksum covers a base offset, so only a
+    /// neighbor confirms it: a single batch proves nothing.
+    public boolean hasProvenOffsetsFrom(long offset) {
         long next = Math.min(offset, first());
         for (Batch batch : batches) {
             if (batch.first() != next) {
@@ -33,12 +33,7 @@ public record FetchedBatches(List<Batch> batches) {
             }
             next = batch.last() + 1;
         }
-        return true;
-    }
-
-    /// As [#isContiguousFrom], but a batch that begins before the offset needs a successor to show that it really does.
-    public boolean hasProvenOffsetsFrom(long offset) {
-        return isContiguousFrom(offset) && (first() == offset || batches.size() > 1);
+        return batches.size() > 1;
     }
 
     /// The end of the batch that `offset` is in, or `offset` itself if it is in none.

@@ -331,11 +331,15 @@ final class QueueReader {
 
     /// @return null if the records are deleted, not committed yet, or being downloaded
     private @Nullable FetchedRecords read(long offset, int maxBytes, FetchIsolation isolation) throws IOException {
+        // A single batch always needs verification, and the tier verifies its downloads in either mode.
+        if (maxBytes <= 1 || offset < partition.log().view().localLogStartOffset()) {
+            return read(offset, maxBytes, isolation, ReadMode.VERIFIED);
+        }
         FetchedRecords records = read(offset, maxBytes, isolation, ReadMode.PLAIN);
-        if (records == null || records.batches().isContiguousFrom(offset)) {
+        if (records == null || records.batches().hasProvenOffsetsFrom(offset)) {
             return records;
         }
-        // The jobs in a gap are never delivered, so the log has to confirm it.
+        // A wrong offset would lose jobs for good.
         records.release();
         return read(offset, maxBytes, isolation, ReadMode.VERIFIED);
     }

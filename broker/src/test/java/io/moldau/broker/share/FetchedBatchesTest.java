@@ -11,7 +11,7 @@ class FetchedBatchesTest {
     /// Batches of ten records at these base offsets, read from offset 70.
     @ParameterizedTest
     @CsvSource({
-        "70, true",
+        "70, false",
         "70 80, true",
         "66 76, true",
         "66, false",
@@ -20,7 +20,7 @@ class FetchedBatchesTest {
         "70 81, false",
         "70 79, false"
     })
-    void aBaseOffsetIsProvenByTheReadsStartOrItsNeighbor(String baseOffsets, boolean proven) {
+    void aBaseOffsetIsProvenOnlyByANeighbor(String baseOffsets, boolean proven) {
         var batches = new FetchedBatches(Stream.of(baseOffsets.split(" "))
                 .map(Long::parseLong)
                 .map(base -> new FetchedBatches.Batch(base, base + 9, false))
