@@ -29,7 +29,9 @@ public final class LostBatch {
 
     private static boolean isProven(LogSegment segment, Damage range) throws IOException {
         var header = segment.headers(ByteBuffer.allocate(RecordBatch.HEADER_SIZE));
-        if (!header.moveTo(range.fromPosition(), range.toPosition()) || header.nextPosition() != range.toPosition()) {
+        if (!header.moveTo(range.fromPosition(), range.toPosition())
+                || header.nextPosition() != range.toPosition()
+                || header.lastOffset() + 1 != range.toOffset()) {
             return false;
         }
         var batch = FilePayload.header(segment.file()::read, range.fromPosition());

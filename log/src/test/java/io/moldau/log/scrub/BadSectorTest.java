@@ -205,6 +205,20 @@ class BadSectorTest {
     }
 
     @Test
+    void aCorruptLengthThatSpansIntactBatchesProvesNoLoss() throws IOException {
+        var log = restartedLog(true);
+        log.open();
+        Path segment = file(0, SegmentFiles.LOG);
+        var bytes = ByteBuffer.wrap(storage.readAll(segment));
+        bytes.putInt(RecordBatch.LENGTH_OFFSET, bytes.limit() / BATCHES * 3 - RecordBatch.LOG_OVERHEAD);
+        storage.overwrite(segment, bytes.array());
+        assertThat(fixture.dirs().scrubber().scrubNext(CleaningPace.UNBOUNDED, 1))
+                .isTrue();
+
+        assertThat(LostBatch.isProven(log, log.damages().getFirst())).isFalse();
+    }
+
+    @Test
     void aTransientErrorNeedsNoOtherReplica() throws IOException {
         var log = restartedLog(true);
         log.open();
