@@ -331,8 +331,8 @@ class CompactedReplicasTest {
         }
     }
 
-    private void produce(String key, @Nullable String value) throws Exception {
-        producer.send(new ProducerRecord<>("t", key, value)).get();
+    private long produce(String key, @Nullable String value) throws Exception {
+        return producer.send(new ProducerRecord<>("t", key, value)).get().offset();
     }
 
     private KafkaProducer<String, String> transactional() {
@@ -372,8 +372,9 @@ class CompactedReplicasTest {
     }
 
     private boolean compact(int broker) throws Exception {
-        produce("filler", "filler");
-        await(() -> log(broker).highWatermark() == log(LEADER).logEndOffset());
+        long filler = produce("filler", "filler");
+        // A replica that is copied again has left the ISR, so the acknowledgement does not wait for it.
+        await(() -> log(broker).highWatermark() > filler);
         log(broker).roll();
         return cleaner(broker).cleanNext(new CleanerConfig(1 << 16, 0.9, 1 << 15), CleaningPace.UNBOUNDED);
     }
