@@ -156,7 +156,7 @@ public final class SegmentCheck {
                 // one it is this; else it cannot be told.
                 suspects = behind.baseOffset == expectedOffset + current.lastOffsetDelta + 1 ? 1 : 2;
                 wrong = "offset " + current.baseOffset + " does not fit between the previous and the next batch";
-            } else if (current.baseOffset > expectedOffset && contradictsIndex()) {
+            } else if (hasMovedInGap()) {
                 wrong = "offset " + current.baseOffset + ", and the offset index has another one for it";
             } else if (epochIsDamaged()) {
                 wrong = "leader epoch " + current.epoch + ", the log's history says "
@@ -241,6 +241,27 @@ public final class SegmentCheck {
         return null;
     }
 
+    /// A batch that moved to the start of a gap has the whole gap after it. So does one whose successor's offset was
+    /// raised, which then overlaps the third batch.
+    private boolean hasMovedInGap() throws IOException {
+        if (current.baseOffset > expectedOffset) {
+            return contradictsIndex();
+        }
+        if (current.nextOffset() >= endOfGap() || !contradictsIndex()) {
+            return false;
+        }
+        if (!behind.plausible) {
+            return current.nextPosition() == bounds.size();
+        }
+        var third = new Header();
+        read(third, behind.nextPosition());
+        return behind.nextOffset() <= (third.plausible ? third.baseOffset : bounds.endOffset());
+    }
+
+    private long endOfGap() {
+        return behind.plausible ? behind.baseOffset : bounds.endOffset();
+    }
+
     private boolean contradictsIndex() throws IOException {
         try {
             return !indexUnreadable && !isAsIndexed();
@@ -283,8 +304,7 @@ public final class SegmentCheck {
 
     /// Whether the batch could end with this offset, as far as the batches around it say.
     private boolean fitsIntoGap(long lastOffset) {
-        long end = behind.plausible ? behind.baseOffset : bounds.endOffset();
-        return lastOffset - current.lastOffsetDelta >= expectedOffset && lastOffset < end;
+        return lastOffset - current.lastOffsetDelta >= expectedOffset && lastOffset < endOfGap();
     }
 
     // A history that is wrong itself contradicts neighbours of one epoch; two that are damaged differ.

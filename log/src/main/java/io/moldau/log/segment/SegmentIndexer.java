@@ -187,7 +187,7 @@ final class SegmentIndexer {
             rebuild = !header.moveTo(indexes.offsets.lastValue(), segment.sizeInBytes())
                     || (!isWithin(header, baseOffset + indexes.offsets.lastKey())
                             && (!isOneBitOff(header)
-                                    || followsOn(header.position(), header.baseOffset())
+                                    || hasNoGapBeside(header.position(), header.baseOffset())
                                     || indexes.isTimed(header.lastOffset(), header.maxTimestamp())));
         }
         if (!rebuild && indexes.times.count() > 0) {
@@ -229,8 +229,8 @@ final class SegmentIndexer {
                 || Long.bitCount((header.lastOffset() - baseOffset) ^ indexes.offsets.lastKey()) == 1;
     }
 
-    /// Whether the batches before that position end where the offset begins, and so vouch for it.
-    private boolean followsOn(int position, long offset) throws IOException {
+    /// Whether the neighbors of the batch at that position confirm its base offset.
+    private boolean hasNoGapBeside(int position, long offset) throws IOException {
         var header = segment.headers(ByteBuffer.allocate(LOOKUP_CHUNK));
         long next = baseOffset;
         int at = 0;
@@ -238,7 +238,11 @@ final class SegmentIndexer {
             next = header.lastOffset() + 1;
             at = header.nextPosition();
         }
-        return at == position && next == offset;
+        if (at != position || next != offset || !header.moveTo(position, segment.sizeInBytes())) {
+            return false;
+        }
+        long end = header.lastOffset() + 1;
+        return !header.moveTo(header.nextPosition(), segment.sizeInBytes()) || header.baseOffset() <= end;
     }
 
     /// What became of a batch that an index speaks of.

@@ -13,6 +13,7 @@ import io.moldau.log.TimestampAndOffset;
 import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.clean.CleanerConfig;
 import io.moldau.log.clean.CleaningPace;
+import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.MockTime;
 import io.moldau.wire.record.BatchBuilder;
@@ -92,6 +93,28 @@ final class DamagedLog {
         }
         assertThat(damaged.written).hasSizeLessThan(batches);
         return damaged;
+    }
+
+    /// A compacted log with batches of one record, all of the same size and time.
+    static DamagedLog withOffsets(long... offsets) {
+        var damaged =
+                new DamagedLog(new Random(0), LogConfig.DEFAULTS.toBuilder().compact(true));
+        for (long offset : offsets) {
+            var batch = new BatchBuilder()
+                    .append(damaged.time.milliseconds(), new byte[1], new byte[1])
+                    .build();
+            batch.putLong(RecordBatch.BASE_OFFSET_OFFSET, offset)
+                    .putInt(RecordBatch.PARTITION_LEADER_EPOCH_OFFSET, LogFixture.EPOCH);
+            damaged.written.put(offset, batch.duplicate());
+            damaged.log().appendAsFollower(batch, LogFixture.EPOCH);
+        }
+        return damaged;
+    }
+
+    /// For a log of [#withOffsets].
+    void flipInBatch(int batch, int position, int bit) throws IOException {
+        long start = (long) batch * written.firstEntry().getValue().remaining();
+        storage.flipBit(SegmentFiles.path(PARTITION, 0, SegmentFiles.LOG), (start + position) * 8 + bit);
     }
 
     PartitionLog log() {

@@ -5,20 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
-import io.moldau.log.LogConfig;
 import io.moldau.log.LogFixture;
 import io.moldau.log.ReadOutcome;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.MockTime;
 import io.moldau.testing.Seeds;
 import io.moldau.testing.StagesFaults;
-import io.moldau.wire.record.BatchBuilder;
-import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @StagesFaults
 class DamagedReadTest {
@@ -87,23 +86,27 @@ class DamagedReadTest {
 
     @Test
     void aBatchThatMovedIntoTheFollowingGapIsRefused() throws IOException {
-        var damaged =
-                new DamagedLog(new Random(0), LogConfig.DEFAULTS.toBuilder().compact(true));
-        for (long offset : new long[] {0, 100, 101}) {
-            var batch = new BatchBuilder()
-                    .append(damaged.time.milliseconds(), new byte[1], new byte[1])
-                    .build();
-            batch.putLong(RecordBatch.BASE_OFFSET_OFFSET, offset)
-                    .putInt(RecordBatch.PARTITION_LEADER_EPOCH_OFFSET, LogFixture.EPOCH);
-            damaged.written.put(offset, batch.duplicate());
-            damaged.log().appendAsFollower(batch, LogFixture.EPOCH);
-        }
+        var damaged = DamagedLog.withOffsets(0, 100, 101);
         damaged.restart().open();
 
         // The first batch's offset becomes 16.
         damaged.storage.flipBit(DamagedLog.PARTITION.resolve("00000000000000000000.log"), 7 * 8 + 4);
 
         assertThat(damaged.refused()).containsExactly(0L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aBatchThatMovedToTheStartOfItsGapIsRefused(boolean beforeTheStart) throws IOException {
+        var damaged = DamagedLog.withOffsets(0, 1, 3, 4, 5);
+        var log = damaged.restart();
+        if (!beforeTheStart) {
+            log.open();
+        }
+
+        damaged.flipInBatch(2, 7, 0);
+
+        assertThat(damaged.refused()).containsExactly(3L);
     }
 
     @Seeds(count = 100)
