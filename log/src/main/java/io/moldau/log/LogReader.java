@@ -90,6 +90,11 @@ final class LogReader {
         }
     }
 
+    boolean confirmsFirstOffset(LogSlice slice, long offset) throws IOException {
+        return slice.beginsWithConfirmed(
+                offset, content.state(), environment.scratch().get());
+    }
+
     private boolean isSuspicious(long offset) {
         return environment
                 .repeatedReads()

@@ -119,6 +119,23 @@ public final class LogSlice implements FileRecords {
         return next;
     }
 
+    /// Whether the first batch holds the offset, and ends where the next batch begins or the segment ends.
+    boolean beginsWithConfirmed(long offset, LogState log, ByteBuffer scratch) throws IOException {
+        int index = log.floor(offset);
+        if (segment == null || index < 0 || !isOf(log.segments()[index])) {
+            return false;
+        }
+        int size = log.sizeOf(index);
+        var header = segment.headers(scratch.clear().slice(0, RecordBatch.HEADER_SIZE));
+        if (!header.moveTo((int) position, size) || header.baseOffset() > offset) {
+            return false;
+        }
+        long next = header.lastOffset() + 1;
+        return header.nextPosition() == size
+                ? next == log.endOf(index)
+                : header.moveTo(header.nextPosition(), size) && header.baseOffset() == next;
+    }
+
     boolean isOf(LogSegment other) {
         return segment == other;
     }

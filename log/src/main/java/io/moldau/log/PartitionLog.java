@@ -392,6 +392,14 @@ public final class PartitionLog implements ScrubbedLog {
         return reader.read(offset, maxBytes, upToOffset, atLeastOneBatch, false, true);
     }
 
+    /// Whether the next header confirms the base offset of a slice's first batch, which no checksum covers. If not,
+    /// only [#readVerified] can: in a compacted log, a batch with a wrong offset can adjoin the next one.
+    ///
+    /// @param offset from which the slice was read
+    public boolean confirmsFirstOffset(LogSlice slice, long offset) throws IOException {
+        return !mayHaveGaps() && reader.confirmsFirstOffset(slice, offset);
+    }
+
     /// How far the batches show that a leader epoch reached; less than `end` if a gap lies before that ([EpochEnds]).
     ///
     /// @param end from [#endOffsetForEpoch]

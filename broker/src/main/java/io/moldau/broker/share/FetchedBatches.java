@@ -23,17 +23,16 @@ public record FetchedBatches(List<Batch> batches) {
         return batches.getLast().last();
     }
 
-    /// Whether the batches hold every offset from this one on, each once. No checksum covers a base offset, so only a
-    /// neighbor confirms it: a single batch proves nothing.
-    public boolean hasProvenOffsetsFrom(long offset) {
-        long next = Math.min(offset, first());
+    /// Whether each batch begins where the previous one ends.
+    boolean areContiguous() {
+        long next = first();
         for (Batch batch : batches) {
             if (batch.first() != next) {
                 return false;
             }
             next = batch.last() + 1;
         }
-        return batches.size() > 1;
+        return true;
     }
 
     /// The end of the batch that `offset` is in, or `offset` itself if it is in none.

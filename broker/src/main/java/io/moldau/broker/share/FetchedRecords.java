@@ -133,7 +133,7 @@ public final class FetchedRecords {
     }
 
     /// Reads the file unless [#isInMemory].
-    public boolean hasValidChecksums() throws IOException {
+    boolean hasValidChecksums() throws IOException {
         boolean[] valid = {true};
         forEach((batch, payload, _) -> {
             valid[0] = isInMemory() ? batch.isCrcValid() : batch.crc() == batch.computeCrc(payload);

@@ -117,7 +117,7 @@ public final class QueuePartition {
     @Nullable
     Claim claim(SharePartition.Demand demand, int maxBytes) {
         DeliveryTerms terms = owner.deliveryTerms(demand);
-        int bytes = Math.min(maxBytes, QueueReader.READ_BYTES);
+        int bytes = Math.min(maxBytes, ShareReader.READ_BYTES);
         synchronized (owner) {
             if (!owner.delivers()) {
                 return null;

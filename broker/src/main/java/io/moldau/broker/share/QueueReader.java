@@ -1,15 +1,14 @@
 package io.moldau.broker.share;
 
+import static io.moldau.broker.share.ShareReader.READ_BYTES;
+
 import io.moldau.broker.replica.FetchIsolation;
 import io.moldau.broker.replica.FileReads;
 import io.moldau.broker.replica.MemorySource;
 import io.moldau.broker.replica.Partition;
-import io.moldau.broker.replica.PartitionRead;
-import io.moldau.broker.replica.ReadMode;
 import io.moldau.common.ApiException;
-import io.moldau.log.AbortedTransaction;
+import io.moldau.common.Errors;
 import io.moldau.log.BatchReader;
-import io.moldau.log.LogSlice;
 import io.moldau.wire.protocol.BufferRecords;
 import io.moldau.wire.protocol.MalformedMessageException;
 import io.moldau.wire.protocol.RecordBytes;
@@ -32,9 +31,6 @@ import org.slf4j.LoggerFactory;
 final class QueueReader {
 
     private static final Logger LOG = LoggerFactory.getLogger(QueueReader.class);
-
-    /// The most of a partition that is in memory for one read. A larger batch stays in its file.
-    static final int READ_BYTES = 1 << 20;
 
     private static final int MIN_READ_BYTES = 16 << 10;
 
@@ -155,8 +151,7 @@ final class QueueReader {
         }
 
         @Override
-        public boolean visit(RecordBatch batch, BatchPayload payload, boolean hidden) throws IOException {
-            verify(batch, payload);
+        public boolean visit(RecordBatch batch, BatchPayload payload, boolean hidden) {
             try (reader) {
                 if (!hidden && !readAll(reader.open(batch, payload))) {
                     return false;
@@ -196,14 +191,6 @@ final class QueueReader {
                 bytes += records.recordSize();
             }
             return true;
-        }
-    }
-
-    /// A rewritten batch gets a new checksum, which would hide the corruption from consumers.
-    private void verify(RecordBatch batch, BatchPayload payload) throws IOException {
-        if (batch.crc() != batch.computeCrc(payload)) {
-            throw new IOException("the batch at offset " + batch.baseOffset() + " of " + partition.topicPartition()
-                    + " has a wrong checksum");
         }
     }
 
@@ -294,7 +281,6 @@ final class QueueReader {
                 read.forEach((batch, payload, _) -> {
                     response.missBelow(batch.baseOffset());
                     if (response.wantsMore() && response.next() <= batch.lastOffset()) {
-                        verify(batch, payload);
                         response.add(batch, payload, read.isInMemory(), reader);
                         if (response.isEmpty() && response.handled() < wanted.size() && !response.wantsMore()) {
                             tooLarge[0] = response.next();
@@ -331,48 +317,11 @@ final class QueueReader {
 
     /// @return null if the records are deleted, not committed yet, or being downloaded
     private @Nullable FetchedRecords read(long offset, int maxBytes, FetchIsolation isolation) throws IOException {
-        // A single batch always needs verification, and the tier verifies its downloads in either mode.
-        if (maxBytes <= 1 || offset < partition.log().view().localLogStartOffset()) {
-            return read(offset, maxBytes, isolation, ReadMode.VERIFIED);
-        }
-        FetchedRecords records = read(offset, maxBytes, isolation, ReadMode.PLAIN);
-        if (records == null || records.batches().hasProvenOffsetsFrom(offset)) {
-            return records;
-        }
-        // A wrong offset would lose jobs for good.
-        records.release();
-        return read(offset, maxBytes, isolation, ReadMode.VERIFIED);
-    }
-
-    private @Nullable FetchedRecords read(long offset, int maxBytes, FetchIsolation isolation, ReadMode mode)
-            throws IOException {
-        PartitionRead read = partition.read(offset, maxBytes, true, isolation, -1, -1, onlyAsLeader, mode);
-        if (read instanceof PartitionRead.Failed failed) {
-            throw new ApiException(failed.error(), "the log cannot be read: " + failed.error());
-        }
-        if (!(read instanceof PartitionRead.Data data) || data.records().sizeInBytes() == 0) {
-            return null;
-        }
-        List<AbortedTransaction> aborted = data.aborted() == null ? List.of() : data.aborted();
-        if (data.records() instanceof LogSlice slice && slice.sizeInBytes() > READ_BYTES) {
-            try {
-                return FetchedRecords.ofLargeBatch(slice, aborted);
-            } catch (IOException | RuntimeException e) {
-                slice.release();
-                throw e;
-            }
-        }
-        RecordBytes loaded = new FileReads(buffers).inMemory(data.records());
-        try {
-            FetchedRecords records = FetchedRecords.of(loaded, aborted);
-            if (!records.isEmpty()) {
-                return records;
-            }
-            throw new IOException(
-                    "the batch at offset " + offset + " of " + partition.topicPartition() + " is incomplete");
-        } catch (IOException | RuntimeException e) {
-            FileReads.release(loaded);
-            throw e;
-        }
+        var reader = new ShareReader(partition, new FileReads(buffers), isolation, onlyAsLeader, true);
+        return switch (reader.read(offset, maxBytes, true)) {
+            case ShareReader.Loaded loaded -> loaded.records();
+            case ShareReader.Failed(Errors error) -> throw new ApiException(error, "the log cannot be read: " + error);
+            case ShareReader.NoRecords _ -> null;
+        };
     }
 }

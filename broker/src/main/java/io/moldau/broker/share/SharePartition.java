@@ -612,6 +612,10 @@ public final class SharePartition implements PartitionWatcher {
     ///
     /// @return whether there was one at that offset
     public boolean passOverLost(long readFrom) throws IOException {
+        if (!partition.isOnlyCopy()) {
+            // A skip is final, while another copy may supply the records at a later attempt.
+            return false;
+        }
         for (Damage range : partition.log().damages()) {
             if (range.hopeless() && range.holds(readFrom) && LostBatch.isProven(partition.log(), range)) {
                 long last = Math.min(range.toOffset(), partition.highWatermark()) - 1;

@@ -8,24 +8,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class FetchedBatchesTest {
 
-    /// Batches of ten records at these base offsets, read from offset 70.
+    /// Batches of ten records at these base offsets.
     @ParameterizedTest
-    @CsvSource({
-        "70, false",
-        "70 80, true",
-        "66 76, true",
-        "66, false",
-        "66 80, false",
-        "71, false",
-        "70 81, false",
-        "70 79, false"
-    })
-    void aBaseOffsetIsProvenOnlyByANeighbor(String baseOffsets, boolean proven) {
+    @CsvSource({"70, true", "70 80, true", "66 80, false", "70 81, false", "70 79, false", "70 80 91, false"})
+    void batchesAreContiguousWithoutAGapOrAnOverlap(String baseOffsets, boolean contiguous) {
         var batches = new FetchedBatches(Stream.of(baseOffsets.split(" "))
                 .map(Long::parseLong)
                 .map(base -> new FetchedBatches.Batch(base, base + 9, false))
                 .toList());
 
-        assertThat(batches.hasProvenOffsetsFrom(70)).isEqualTo(proven);
+        assertThat(batches.areContiguous()).isEqualTo(contiguous);
     }
 }

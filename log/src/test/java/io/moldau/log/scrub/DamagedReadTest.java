@@ -13,8 +13,10 @@ import io.moldau.testing.Seeds;
 import io.moldau.testing.StagesFaults;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.Random;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -107,6 +109,43 @@ class DamagedReadTest {
         damaged.flipInBatch(2, 7, 0);
 
         assertThat(damaged.refused()).containsExactly(3L);
+    }
+
+    @Seeds(count = 20)
+    void aFirstBatchIsConfirmedUnlessAnOffsetThereIsWrong(long seed) throws IOException {
+        var random = new Random(seed);
+        var damaged = DamagedLog.contiguous(random);
+        for (long offset : damaged.written.keySet()) {
+            assertThat(confirmedBatch(damaged, offset)).isEqualTo(damaged.written.get(offset));
+        }
+
+        long second = damaged.written.firstEntry().getValue().remaining();
+        damaged.storage.flipBit(
+                DamagedLog.PARTITION.resolve("00000000000000000000.log"), (second + 7) * 8 + random.nextInt(4));
+
+        for (long offset : damaged.written.keySet()) {
+            assertThat(confirmedBatch(damaged, offset)).isIn(null, damaged.written.get(offset));
+        }
+    }
+
+    @Test
+    void aBatchThatMovedToTheEndOfItsGapIsNotConfirmed() throws IOException {
+        var damaged = DamagedLog.withOffsets(0, 2, 3);
+
+        damaged.flipInBatch(0, 7, 0);
+
+        assertThat(confirmedBatch(damaged, 1)).isNull();
+    }
+
+    private static @Nullable ByteBuffer confirmedBatch(DamagedLog damaged, long offset) throws IOException {
+        var slice = ((ReadOutcome.Slice) damaged.log().read(offset, 1, Long.MAX_VALUE, true)).records();
+        try {
+            var bytes = ByteBuffer.allocate(slice.sizeInBytes());
+            slice.read(bytes);
+            return damaged.log().confirmsFirstOffset(slice, offset) ? bytes.flip() : null;
+        } finally {
+            slice.release();
+        }
     }
 
     @Seeds(count = 100)

@@ -1,5 +1,7 @@
 package io.moldau.broker.api.data;
 
+import static io.moldau.broker.share.ShareReader.READ_BYTES;
+
 import io.moldau.broker.delayed.Deadlines.Deadline;
 import io.moldau.broker.replica.FetchIsolation;
 import io.moldau.broker.replica.FileReads;
@@ -7,7 +9,6 @@ import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.PartitionRead;
 import io.moldau.broker.replica.PartitionRegistry;
 import io.moldau.broker.replica.PartitionWatcher;
-import io.moldau.broker.replica.ReadMode;
 import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.share.AcquiredRecords;
 import io.moldau.broker.share.FetchedRecords;
@@ -16,6 +17,7 @@ import io.moldau.broker.share.ShareGroupSettings;
 import io.moldau.broker.share.SharePartition;
 import io.moldau.broker.share.SharePartition.Answer;
 import io.moldau.broker.share.SharePartition.Demand;
+import io.moldau.broker.share.ShareReader;
 import io.moldau.broker.share.ShareSession;
 import io.moldau.broker.share.ShareSession.PartitionId;
 import io.moldau.broker.share.ShareSessions;
@@ -23,8 +25,6 @@ import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.time.Time;
-import io.moldau.log.AbortedTransaction;
-import io.moldau.log.LogSlice;
 import io.moldau.wire.protocol.MalformedMessageException;
 import io.moldau.wire.protocol.RecordBytes;
 import java.io.IOException;
@@ -69,10 +69,6 @@ final class PendingShareFetch implements PartitionWatcher {
     private static final int WAITING = 2;
     private static final int DONE = 3;
 
-    /// The most of a partition that is read for one answer. All of it is in memory, since it is looked through;
-    /// a first batch that is larger is sent from its file.
-    private static final int READ_BYTES = 1 << 20;
-
     /// Up to here a read costs too little to be cut down to what the member probably takes.
     private static final int SMALL_READ_BYTES = 64 << 10;
 
@@ -85,7 +81,7 @@ final class PendingShareFetch implements PartitionWatcher {
             long from,
             @Nullable QueuePartition queue) {}
 
-    private record Read(Source source, FetchedRecords records, int bytes, boolean fromFile) {}
+    private record Read(Source source, FetchedRecords records, int bytes) {}
 
     private final Services services;
     private final RequestContext context;
@@ -383,7 +379,9 @@ final class PendingShareFetch implements PartitionWatcher {
             if (source.queue() != null) {
                 return true;
             }
-            if (!(locate(source, terms.maxBytes(), true, ReadMode.PLAIN) instanceof PartitionRead.Data data)) {
+            Partition partition = source.share().partition();
+            if (!(partition.read(source.from(), terms.maxBytes(), true, isolation(), -1, -1, true)
+                    instanceof PartitionRead.Data data)) {
                 return true; // the read tells what is wrong
             }
             total += data.records().sizeInBytes();
@@ -395,23 +393,18 @@ final class PendingShareFetch implements PartitionWatcher {
         return false;
     }
 
-    private PartitionRead locate(Source source, int maxBytes, boolean atLeastOne, ReadMode mode) {
-        return source.share().partition().read(source.from(), maxBytes, atLeastOne, isolation(), -1, -1, true, mode);
-    }
-
-    /// A group never gets the offsets of a gap again, nor a batch that its consumer rejects for the checksum. So in
-    /// doubt the log verifies the batches: it ends the read before corrupt ones, and has them repaired.
     private @Nullable Read read(Source source, int maxBytes, boolean atLeastOne, boolean onEventLoop) {
+        var reader = new ShareReader(source.share().partition(), services.files(), isolation(), true, !onEventLoop);
         try {
-            Read read = load(source, locate(source, maxBytes, atLeastOne, ReadMode.PLAIN), onEventLoop);
-            if (read == null || releaseUnlessIntact(read)) {
-                return read;
+            switch (reader.read(source.from(), maxBytes, atLeastOne)) {
+                case ShareReader.Loaded(FetchedRecords records, int bytes) -> {
+                    return new Read(source, records, bytes);
+                }
+                case ShareReader.Failed(Errors error) -> readFailed(source, error, onEventLoop);
+                case ShareReader.NoRecords.WOULD_BLOCK -> needsReader = true;
+                case ShareReader.NoRecords.DELETED -> source.share().partitionChanged(0);
+                case ShareReader.NoRecords.NOT_NOW -> {}
             }
-        } catch (IOException | MalformedMessageException e) {
-            LOG.debug("A share fetch is repeated with verification partition={}", source.id(), e);
-        }
-        try {
-            return load(source, locate(source, maxBytes, atLeastOne, ReadMode.VERIFIED), onEventLoop);
         } catch (IOException e) {
             answer.failed(source.id(), Errors.KAFKA_STORAGE_ERROR, "the log cannot be read: " + e.getMessage());
         } catch (MalformedMessageException e) {
@@ -420,73 +413,13 @@ final class PendingShareFetch implements PartitionWatcher {
         return null;
     }
 
-    /// @return whether the records are intact, as those of the tail cache always are
-    private static boolean releaseUnlessIntact(Read read) throws IOException {
-        FetchedRecords records = read.records();
-        boolean intact = false;
-        try {
-            intact = !read.fromFile()
-                    || (records.batches().hasProvenOffsetsFrom(read.source().from()) && records.hasValidChecksums());
-            return intact;
-        } finally {
-            if (!intact) {
-                records.release();
-            }
-        }
-    }
-
-    private @Nullable Read load(Source source, PartitionRead located, boolean onEventLoop) throws IOException {
-        switch (located) {
-            case PartitionRead.Data data
-            when data.records().sizeInBytes() > 0 -> {
-                List<AbortedTransaction> aborted = data.aborted() == null ? List.of() : data.aborted();
-                if (data.records() instanceof LogSlice slice && slice.sizeInBytes() > READ_BYTES) {
-                    return readLargeBatch(source, slice, aborted, onEventLoop);
-                }
-                RecordBytes ready = services.files().inMemory(data.records());
-                try {
-                    FetchedRecords records = FetchedRecords.of(ready, aborted);
-                    if (!records.isEmpty()) {
-                        return new Read(source, records, ready.sizeInBytes(), data.records() instanceof LogSlice);
-                    }
-                    records.release();
-                } catch (MalformedMessageException e) {
-                    FileReads.release(ready);
-                    throw e;
-                }
-            }
-            case PartitionRead.Failed failed -> {
-                // A skip is final, while another copy may supply the records at a later attempt.
-                boolean maySkip = failed.error() == Errors.CORRUPT_MESSAGE
-                        && source.share().partition().isOnlyCopy();
-                if (maySkip && onEventLoop) {
-                    needsReader = true;
-                } else if (maySkip && source.share().passOverLost(source.from())) {
-                    passedOver = true;
-                } else {
-                    answer.failed(source.id(), failed.error(), "the log cannot be read");
-                }
-            }
-            // It was deleted meanwhile, of which the share partition hears, too.
-            case PartitionRead.OutOfRange ignored -> source.share().partitionChanged(0);
-            default -> {}
-        }
-        return null;
-    }
-
-    /// Not on an event loop, since its checksum is computed from the file.
-    private @Nullable Read readLargeBatch(
-            Source source, LogSlice slice, List<AbortedTransaction> aborted, boolean onEventLoop) throws IOException {
-        if (onEventLoop) {
+    private void readFailed(Source source, Errors error, boolean onEventLoop) throws IOException {
+        if (error == Errors.CORRUPT_MESSAGE && onEventLoop) {
             needsReader = true;
-            slice.release();
-            return null;
-        }
-        try {
-            return new Read(source, FetchedRecords.ofLargeBatch(slice, aborted), slice.sizeInBytes(), true);
-        } catch (IOException | RuntimeException e) {
-            slice.release();
-            throw e;
+        } else if (error == Errors.CORRUPT_MESSAGE && source.share().passOverLost(source.from())) {
+            passedOver = true;
+        } else {
+            answer.failed(source.id(), error, "the log cannot be read");
         }
     }
 
