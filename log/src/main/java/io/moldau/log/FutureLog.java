@@ -20,7 +20,6 @@ import io.moldau.log.storage.StorageException;
 import io.moldau.wire.record.RecordBatch;
 import io.moldau.wire.record.RecordBatches;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -363,16 +362,12 @@ public final class FutureLog {
     private static RecordBatch checkedHeader(Part part, int size) throws IOException {
         FilePayload.Source file = part.source.file()::read;
         var batch = FilePayload.header(file, part.copied);
-        try {
-            if (size < RecordBatch.HEADER_SIZE
-                    || batch.magic() != RecordBatch.MAGIC_V2
-                    || batch.crc() != batch.computeCrc(new FilePayload(file, part.copied, size))) {
-                throw damaged(part, part.copied);
-            }
-            return batch;
-        } catch (UncheckedIOException e) {
-            throw e.getCause();
+        if (size < RecordBatch.HEADER_SIZE
+                || batch.magic() != RecordBatch.MAGIC_V2
+                || !FilePayload.isCrcValid(file, part.copied, size)) {
+            throw damaged(part, part.copied);
         }
+        return batch;
     }
 
     private static ByteBuffer read(LogSegment source, int from, int end, ByteBuffer buffer) throws IOException {

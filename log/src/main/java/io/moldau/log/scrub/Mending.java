@@ -184,7 +184,7 @@ public final class Mending {
                 int sizeBefore = mended.sizeInBytes();
                 long fetchedUpTo = fetch(damage, view, mended);
                 if (fetchedUpTo == NOT_FETCHED && check.readError() == null && mended.sizeInBytes() == sizeBefore) {
-                    fetchedUpTo = copyWithCorrectedEpoch(damage, view, segment, mended);
+                    fetchedUpTo = copyWithCorrectedHeader(damage, view, segment, mended);
                 }
                 if (fetchedUpTo == NOT_FETCHED && check.hasGivenUp()) {
                     // Readers would skip records that nobody has tried to read.
@@ -206,9 +206,9 @@ public final class Mending {
     }
 
     /// @return as [#fetch]
-    private long copyWithCorrectedEpoch(Damage damage, SegmentSet view, LogSegment segment, LogSegment repaired)
+    private long copyWithCorrectedHeader(Damage damage, SegmentSet view, LogSegment segment, LogSegment repaired)
             throws IOException {
-        ByteBuffer header = CorruptEpoch.correctedHeader(segment.file(), damage, view.leaderEpochs());
+        ByteBuffer header = CorruptHeader.corrected(segment, damage, view.leaderEpochs());
         if (header == null) {
             return NOT_FETCHED;
         }

@@ -324,10 +324,7 @@ public final class SegmentCheck {
     /// Finds where the log goes on.
     private Damage describe(int suspects, String wrong) throws IOException {
         int from = nextPosition;
-        int size = current.size;
-        if (suspects == 2) {
-            size = behind.nextPosition() - from;
-        }
+        int size = suspects == 2 ? behind.nextPosition() - from : sizeByChecksum();
         if (from + size == bounds.size()) {
             return damage(from, bounds.size(), bounds.endOffset(), wrong);
         }
@@ -346,6 +343,23 @@ public final class SegmentCheck {
         return found == null
                 ? damage(from, bounds.size(), bounds.endOffset(), wrong)
                 : damage(from, found.position, found.baseOffset, wrong);
+    }
+
+    /// A length with a raised bit can end where a later batch begins, and so hide intact ones.
+    private int sizeByChecksum() throws IOException {
+        var shorter = new Header();
+        int length = current.size - RecordBatch.LOG_OVERHEAD;
+        for (int bits = length; current.plausible && readError == null && bits != 0; bits &= bits - 1) {
+            int size = current.size - Integer.lowestOneBit(bits);
+            if (size >= RecordBatch.HEADER_SIZE && goesOnAt((long) current.position + size) != null) {
+                shorter.position = current.position;
+                shorter.size = size;
+                if (checksum(shorter) == current.crc) {
+                    return size;
+                }
+            }
+        }
+        return current.size;
     }
 
     /// See [LogSegment#entryAtOrBefore].

@@ -43,6 +43,17 @@ public final class FilePayload implements BatchPayload {
         return new RecordBatch().wrapHeader(header.flip(), 0);
     }
 
+    /// Whether the checksum in the header at that position matches a batch of that size, whatever its length field
+    /// says.
+    public static boolean isCrcValid(Source source, long batchPosition, int batchSize) throws IOException {
+        RecordBatch batch = header(source, batchPosition);
+        try {
+            return batch.crc() == batch.computeCrc(new FilePayload(source, batchPosition, batchSize));
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
     @Override
     public int size() {
         return size;

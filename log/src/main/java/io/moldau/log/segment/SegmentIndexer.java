@@ -4,7 +4,6 @@ import io.moldau.log.storage.DiskException;
 import io.moldau.log.storage.OutOfDescriptorsException;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -290,21 +289,13 @@ final class SegmentIndexer {
                 if (header.baseOffset() <= offset && header.maxTimestamp() == entry.key()) {
                     return Fit.SAME;
                 }
-                return isCrcValid(header) ? Fit.OTHER : Fit.DAMAGED;
+                return FilePayload.isCrcValid(segment.file()::read, position, header.sizeInBytes())
+                        ? Fit.OTHER
+                        : Fit.DAMAGED;
             }
             position = header.nextPosition();
         }
         return position == segment.sizeInBytes() ? Fit.OTHER : Fit.DAMAGED;
-    }
-
-    private boolean isCrcValid(BatchHeader header) throws IOException {
-        try {
-            var payload = new FilePayload(segment.file()::read, header.position(), header.sizeInBytes());
-            var batch = FilePayload.header(segment.file()::read, header.position());
-            return batch.crc() == batch.computeCrc(payload);
-        } catch (UncheckedIOException e) {
-            throw e.getCause();
-        }
     }
 
     /// @return whether that came to the offset or the end of the segment, with offsets that follow on each other

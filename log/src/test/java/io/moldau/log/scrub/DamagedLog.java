@@ -95,16 +95,18 @@ final class DamagedLog {
         return damaged;
     }
 
-    /// A compacted log with batches of one record, all of the same size and time.
+    /// A compacted log with batches of one record and the same time. Each has 128 bytes, so that a flipped length can
+    /// end at another batch.
     static DamagedLog withOffsets(long... offsets) {
         var damaged =
                 new DamagedLog(new Random(0), LogConfig.DEFAULTS.toBuilder().compact(true));
         for (long offset : offsets) {
             var batch = new BatchBuilder()
-                    .append(damaged.time.milliseconds(), new byte[1], new byte[1])
+                    .append(damaged.time.milliseconds(), new byte[1], new byte[58])
                     .build();
             batch.putLong(RecordBatch.BASE_OFFSET_OFFSET, offset)
                     .putInt(RecordBatch.PARTITION_LEADER_EPOCH_OFFSET, LogFixture.EPOCH);
+            assertThat(batch.remaining()).isEqualTo(128);
             damaged.written.put(offset, batch.duplicate());
             damaged.log().appendAsFollower(batch, LogFixture.EPOCH);
         }

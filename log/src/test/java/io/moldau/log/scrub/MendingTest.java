@@ -642,12 +642,12 @@ class MendingTest {
     void withoutAnotherReplicaTheRestIsServed(long seed) {
         var damaged = DamagedLog.contiguous(new Random(seed));
         damaged.restart().open();
-        damaged.flip();
+        long position = Long.parseLong(damaged.flip().replaceAll(".*:|\\..$", ""));
         var scrubber = damaged.fixture.dirs().scrubber();
         scrubber.scrubNext(pace, WEEK_MS);
-        boolean onlyEpoch = damaged.log().damages().getFirst().what().contains(": leader epoch ");
+        boolean beforeChecksum = position - damaged.log().damages().getFirst().fromPosition() < RecordBatch.CRC_OFFSET;
         assertThat(scrubber.mendNext(SoundRecords.NONE, pace)).isTrue();
-        if (onlyEpoch) {
+        if (beforeChecksum) {
             assertThat(damaged.refused()).isEmpty();
             return;
         }

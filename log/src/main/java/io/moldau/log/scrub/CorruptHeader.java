@@ -1,0 +1,70 @@
+package io.moldau.log.scrub;
+
+import io.moldau.log.epoch.LeaderEpochHistory;
+import io.moldau.log.segment.FilePayload;
+import io.moldau.log.segment.LogSegment;
+import io.moldau.wire.record.RecordBatch;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Restores a header field that no checksum covers: the base offset, length, leader epoch or magic byte.
+final class CorruptHeader {
+
+    private CorruptHeader() {}
+
+    /// Null unless the range is one batch with a valid checksum and one wrong field, whose value is certain.
+    static @Nullable ByteBuffer corrected(LogSegment segment, Damage range, LeaderEpochHistory epochs)
+            throws IOException {
+        int size = range.toPosition() - range.fromPosition();
+        var header = ByteBuffer.allocate(RecordBatch.HEADER_SIZE);
+        if (size < RecordBatch.HEADER_SIZE
+                || segment.file().read(header, range.fromPosition()) < RecordBatch.HEADER_SIZE
+                || !FilePayload.isCrcValid(segment.file()::read, range.fromPosition(), size)) {
+            return null;
+        }
+        RecordBatch batch = new RecordBatch().wrapHeader(header.flip(), 0);
+        int length = size - RecordBatch.LOG_OVERHEAD;
+        if (header.getInt(RecordBatch.LENGTH_OFFSET) != length) {
+            header.putInt(RecordBatch.LENGTH_OFFSET, length);
+        } else if (batch.magic() != RecordBatch.MAGIC_V2) {
+            header.put(RecordBatch.MAGIC_OFFSET, RecordBatch.MAGIC_V2);
+        } else if (!fits(batch, batch.baseOffset(), range) && size < segment.sizeInBytes()) {
+            // A whole file with other offsets may be another segment's.
+            batch.setBaseOffset(onlyOffsetThatFits(batch, range));
+        } else if (hasEpochOutOfOrder(batch, range, epochs)) {
+            header.putInt(RecordBatch.PARTITION_LEADER_EPOCH_OFFSET, epochs.epochForOffset(batch.baseOffset()));
+        } else {
+            return null;
+        }
+        int epoch = epochs.epochForOffset(batch.baseOffset());
+        return batch.magic() == RecordBatch.MAGIC_V2
+                        && fits(batch, batch.baseOffset(), range)
+                        && epoch >= 0
+                        && epoch == batch.partitionLeaderEpoch()
+                ? header
+                : null;
+    }
+
+    private static boolean fits(RecordBatch batch, long baseOffset, Damage range) {
+        return range.holds(baseOffset) && range.holds(baseOffset + batch.lastOffsetDelta());
+    }
+
+    /// Among those that differ in one bit; -1 if none or several do.
+    private static long onlyOffsetThatFits(RecordBatch batch, Damage range) {
+        long[] candidates = IntStream.range(0, Long.SIZE)
+                .mapToLong(bit -> batch.baseOffset() ^ (1L << bit))
+                .filter(offset -> fits(batch, offset, range))
+                .toArray();
+        return candidates.length == 1 ? candidates[0] : -1;
+    }
+
+    /// An epoch between those of its neighbors could be right, and the history or the offset wrong.
+    private static boolean hasEpochOutOfOrder(RecordBatch batch, Damage range, LeaderEpochHistory epochs) {
+        int previous = epochs.epochForOffset(range.fromOffset() - 1);
+        int lowest = Math.max(0, previous >= 0 ? previous : epochs.epochForOffset(range.fromOffset()));
+        return batch.partitionLeaderEpoch() < lowest
+                || batch.partitionLeaderEpoch() > epochs.epochForOffset(range.toOffset());
+    }
+}

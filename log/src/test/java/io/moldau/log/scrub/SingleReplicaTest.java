@@ -1,0 +1,59 @@
+package io.moldau.log.scrub;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.log.clean.CleaningPace;
+import io.moldau.testing.StagesFaults;
+import io.moldau.wire.record.RecordBatch;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// What a log without another copy can restore, and what it can prove to be lost.
+@StagesFaults
+class SingleReplicaTest {
+
+    private static final int LAST_OFFSET_BYTE = 7;
+
+    /// The ranges that stay corrupt.
+    private static List<Damage> repair(DamagedLog corrupt) {
+        var scrubber = corrupt.fixture.dirs().scrubber();
+        assertThat(scrubber.scrubNext(CleaningPace.UNBOUNDED, 0)).isTrue();
+        assertThat(scrubber.mendNext(SoundRecords.NONE, CleaningPace.UNBOUNDED)).isTrue();
+        return corrupt.log().damages();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5, 8, 10})
+    void everyBitBeforeTheChecksumIsRestored(int batch) throws IOException {
+        for (int bit = 0; bit < 8 * RecordBatch.CRC_OFFSET; bit++) {
+            var corrupt = DamagedLog.withOffsets(LongStream.rangeClosed(0, 10).toArray());
+            corrupt.flipInBatch(batch, bit / 8, bit % 8);
+
+            assertThat(repair(corrupt)).as("bit %d", bit).isEmpty();
+
+            corrupt.restart();
+            assertThat(corrupt.refused()).as("bit %d", bit).isEmpty();
+        }
+    }
+
+    @Test
+    void anOffsetIsNotGuessedIfSeveralFitIntoTheGap() throws IOException {
+        var corrupt = DamagedLog.withOffsets(0, 4, 9);
+        corrupt.flipInBatch(1, LAST_OFFSET_BYTE, 2);
+
+        assertThat(repair(corrupt)).singleElement().matches(it -> it.holds(4));
+    }
+
+    @Test
+    void aHeaderWithTwoWrongFieldsIsNotRestored() throws IOException {
+        var corrupt = DamagedLog.withOffsets(0, 1, 2);
+        corrupt.flipInBatch(1, 0, 0);
+        corrupt.flipInBatch(1, RecordBatch.PARTITION_LEADER_EPOCH_OFFSET, 0);
+
+        assertThat(repair(corrupt)).singleElement().matches(it -> it.holds(1));
+    }
+}
