@@ -152,9 +152,10 @@ public final class SegmentCheck {
             read(behind, current.nextPosition());
             boolean overlap = behind.plausible && behind.baseOffset < current.nextOffset();
             if (overlap && current.baseOffset > expectedOffset) {
-                // One of the two has another offset than it was written with. If all fits without the gap before this
-                // one it is this; else it cannot be told.
-                suspects = behind.baseOffset == expectedOffset + current.lastOffsetDelta + 1 ? 1 : 2;
+                // One of the two has a wrong offset. It is this one if both of the other's neighbors confirm that one.
+                boolean nextIsConfirmed = behind.baseOffset == expectedOffset + current.lastOffsetDelta + 1
+                        && behind.nextOffset() == offsetAfterNext();
+                suspects = nextIsConfirmed ? 1 : 2;
                 wrong = "offset " + current.baseOffset + " does not fit between the previous and the next batch";
             } else if (hasMovedInGap()) {
                 wrong = "offset " + current.baseOffset + ", and the offset index has another one for it";
@@ -253,9 +254,14 @@ public final class SegmentCheck {
         if (!behind.plausible) {
             return current.nextPosition() == bounds.size();
         }
+        return behind.nextOffset() <= offsetAfterNext();
+    }
+
+    /// The base offset of the batch after the next one, or the segment's end.
+    private long offsetAfterNext() throws IOException {
         var third = new Header();
         read(third, behind.nextPosition());
-        return behind.nextOffset() <= (third.plausible ? third.baseOffset : bounds.endOffset());
+        return third.plausible ? third.baseOffset : bounds.endOffset();
     }
 
     private long endOfGap() {

@@ -1,0 +1,64 @@
+package io.moldau.log.scrub;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.log.clean.CleaningPace;
+import io.moldau.testing.StagesFaults;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Set;
+import java.util.stream.LongStream;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Each low bit of each base offset, in every way that compaction can leave a short log.
+@StagesFaults
+class FlippedOffsetTest {
+
+    private static final int LAST = 8;
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void noBatchIsLostOrServedAtAnotherOffset(boolean replicated) {
+        var all = new SoftAssertions();
+        for (int layout = 0; layout < 1 << (LAST - 1); layout++) {
+            int kept = 1 | (layout << 1) | (1 << LAST);
+            long[] offsets = LongStream.rangeClosed(0, LAST)
+                    .filter(offset -> (kept & (1 << offset)) != 0)
+                    .toArray();
+            for (int flip = 0; flip < offsets.length * 4; flip++) {
+                int batch = flip / 4;
+                int bit = flip % 4;
+                all.assertThatCode(() -> flipAndRepair(offsets, batch, bit, replicated))
+                        .as("bit %d of %d in %s", bit, offsets[batch], Arrays.toString(offsets))
+                        .doesNotThrowAnyException();
+            }
+        }
+        all.assertAll();
+    }
+
+    private static void flipAndRepair(long[] offsets, int batch, int bit, boolean replicated) throws IOException {
+        var corrupt = DamagedLog.withOffsets(offsets);
+        corrupt.restart().open();
+        corrupt.flipInBatch(batch, Long.BYTES - 1, bit);
+        assertThat(corrupt.refused()).contains(offsets[batch]);
+        SoundRecords replica = (_, offset, upTo) -> {
+            var next = corrupt.written.ceilingEntry(offset);
+            return next == null || next.getKey() >= upTo
+                    ? ByteBuffer.allocate(0)
+                    : next.getValue().duplicate();
+        };
+
+        assertThat(corrupt.fixture
+                        .dirs()
+                        .scrubber()
+                        .mendNext(replicated ? replica : SoundRecords.NONE, CleaningPace.UNBOUNDED))
+                .isTrue();
+
+        // This also compares every batch that is served.
+        Set<Long> refused = corrupt.refused();
+        assertThat(refused).hasSizeLessThanOrEqualTo(replicated ? 0 : 2);
+    }
+}
