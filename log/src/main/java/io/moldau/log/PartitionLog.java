@@ -397,7 +397,9 @@ public final class PartitionLog implements ScrubbedLog {
     ///
     /// @param offset from which the slice was read
     public boolean confirmsFirstOffset(LogSlice slice, long offset) throws IOException {
-        return !mayHaveGaps() && reader.confirmsFirstOffset(slice, offset);
+        // Not mayHaveGaps(), which can wait for an fsync of the journal.
+        boolean compacted = config().compact() || offset < cleanedUpTo();
+        return !compacted && reader.confirmsFirstOffset(slice, offset);
     }
 
     /// How far the batches show that a leader epoch reached; less than `end` if a gap lies before that ([EpochEnds]).
