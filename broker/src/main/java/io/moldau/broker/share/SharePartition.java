@@ -608,7 +608,7 @@ public final class SharePartition implements PartitionWatcher {
         return true;
     }
 
-    /// Skips a batch with a wrong checksum, since a share group cannot seek. Not on an event loop.
+    /// Skips a corrupt range without an intact batch, since a share group cannot seek. Not on an event loop.
     ///
     /// @return whether there was one at that offset
     public boolean passOverLost(long readFrom) throws IOException {

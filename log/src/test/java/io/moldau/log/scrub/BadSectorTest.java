@@ -191,7 +191,7 @@ class BadSectorTest {
     }
 
     @Test
-    void onlyASingleBatchWithAWrongChecksumIsProvenLost() throws IOException {
+    void aWrongChecksumProvesALossAndAReadErrorDoesNot() throws IOException {
         var log = restartedLog(true);
         log.open();
         storage.flipBit(file(0, SegmentFiles.LOG), 8L * RecordBatch.HEADER_SIZE);

@@ -48,12 +48,37 @@ class SingleReplicaTest {
         assertThat(repair(corrupt)).singleElement().matches(it -> it.holds(4));
     }
 
+    private static boolean isProvenLost(DamagedLog corrupt) throws IOException {
+        return LostBatch.isProven(corrupt.log(), repair(corrupt).getFirst());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 4})
+    void batchesWithWrongChecksumsBetweenGapsAreLost(int count) throws IOException {
+        var corrupt = DamagedLog.withOffsets(0, 2, 4, 6, 8);
+        for (int batch = 1; batch <= count; batch++) {
+            corrupt.flipInBatch(batch, RecordBatch.HEADER_SIZE, 0);
+        }
+
+        assertThat(isProvenLost(corrupt)).isTrue();
+    }
+
     @Test
-    void aHeaderWithTwoWrongFieldsIsNotRestored() throws IOException {
+    void recordsBelowTheRaisedOffsetOfTheNextBatchAreNotLost() throws IOException {
+        var corrupt = DamagedLog.withOffsets(0, 1, 2, 3, 4, 5, 6, 7);
+        corrupt.flipInBatch(1, RecordBatch.HEADER_SIZE, 0);
+        corrupt.flipInBatch(2, LAST_OFFSET_BYTE, 2);
+
+        assertThat(isProvenLost(corrupt)).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {RecordBatch.BASE_OFFSET_OFFSET, RecordBatch.LENGTH_OFFSET, RecordBatch.MAGIC_OFFSET})
+    void aBatchWithTwoWrongHeaderFieldsIsNeitherRestoredNorLost(int field) throws IOException {
         var corrupt = DamagedLog.withOffsets(0, 1, 2);
-        corrupt.flipInBatch(1, 0, 0);
+        corrupt.flipInBatch(1, field, 0);
         corrupt.flipInBatch(1, RecordBatch.PARTITION_LEADER_EPOCH_OFFSET, 0);
 
-        assertThat(repair(corrupt)).singleElement().matches(it -> it.holds(1));
+        assertThat(isProvenLost(corrupt)).isFalse();
     }
 }
