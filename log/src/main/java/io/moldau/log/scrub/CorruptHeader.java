@@ -30,6 +30,8 @@ final class CorruptHeader {
             header.putInt(RecordBatch.LENGTH_OFFSET, length);
         } else if (batch.magic() != RecordBatch.MAGIC_V2) {
             header.put(RecordBatch.MAGIC_OFFSET, RecordBatch.MAGIC_V2);
+        } else if (indexedOffset(segment, batch, range) instanceof Long offset) {
+            batch.setBaseOffset(offset);
         } else if (!fits(batch, batch.baseOffset(), range) && size < segment.sizeInBytes()) {
             // A whole file with other offsets may be another segment's.
             batch.setBaseOffset(onlyOffsetThatFits(batch, range));
@@ -49,6 +51,24 @@ final class CorruptHeader {
 
     private static boolean fits(RecordBatch batch, long baseOffset, Damage range) {
         return range.holds(baseOffset) && range.holds(baseOffset + batch.lastOffsetDelta());
+    }
+
+    /// The base offset by the offset index, if it differs in one bit. Where the batch's own fits too, the entry could
+    /// be
+    /// what is corrupt, so the time index must agree.
+    private static @Nullable Long indexedOffset(LogSegment segment, RecordBatch batch, Damage range)
+            throws IOException {
+        var entry = segment.entries().at(range.fromPosition());
+        if (entry == null) {
+            return null;
+        }
+        long offset = entry.lastOffset() - batch.lastOffsetDelta();
+        return Long.bitCount(offset ^ batch.baseOffset()) == 1
+                        && fits(batch, offset, range)
+                        && (!fits(batch, batch.baseOffset(), range)
+                                || segment.isInTimeIndex(entry.lastOffset(), batch.maxTimestamp()))
+                ? offset
+                : null;
     }
 
     /// Among those that differ in one bit; -1 if none or several do.

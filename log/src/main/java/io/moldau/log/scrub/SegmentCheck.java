@@ -152,9 +152,10 @@ public final class SegmentCheck {
             read(behind, current.nextPosition());
             boolean overlap = behind.plausible && behind.baseOffset < current.nextOffset();
             if (overlap && current.baseOffset > expectedOffset) {
-                // One of the two has a wrong offset. It is this one if both of the other's neighbors confirm that one.
-                boolean nextIsConfirmed = behind.baseOffset == expectedOffset + current.lastOffsetDelta + 1
-                        && behind.nextOffset() == offsetAfterNext();
+                // One of the two has a wrong offset. A lowered one would have left a gap after its batch.
+                // The index cannot confirm this batch: it may have been rebuilt with a raised offset.
+                boolean nextIsConfirmed = behind.baseOffset > expectedOffset + current.lastOffsetDelta
+                        && (behind.nextOffset() == offsetAfterNext() || isConfirmedByIndex(behind));
                 suspects = nextIsConfirmed ? 1 : 2;
                 wrong = "offset " + current.baseOffset + " does not fit between the previous and the next batch";
             } else if (hasMovedInGap()) {
@@ -262,6 +263,12 @@ public final class SegmentCheck {
         var third = new Header();
         read(third, behind.nextPosition());
         return third.plausible ? third.baseOffset : bounds.endOffset();
+    }
+
+    private boolean isConfirmedByIndex(Header header) throws IOException {
+        return entryAfter(header.position - 1) instanceof LogSegment.IndexEntry entry
+                && entry.position() == header.position
+                && entry.lastOffset() == header.nextOffset() - 1;
     }
 
     private long endOfGap() {

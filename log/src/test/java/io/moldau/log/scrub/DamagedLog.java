@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Random;
@@ -98,9 +99,14 @@ final class DamagedLog {
     /// A compacted log with batches of one record and the same time. Each has 128 bytes, so that a flipped length can
     /// end at another batch.
     static DamagedLog withOffsets(long... offsets) {
+        return withOffsets(Duration.ZERO, offsets);
+    }
+
+    static DamagedLog withOffsets(Duration apart, long... offsets) {
         var damaged =
                 new DamagedLog(new Random(0), LogConfig.DEFAULTS.toBuilder().compact(true));
         for (long offset : offsets) {
+            damaged.time.advanceMillis(apart.toMillis());
             var batch = new BatchBuilder()
                     .append(damaged.time.milliseconds(), new byte[1], new byte[58])
                     .build();

@@ -6,12 +6,13 @@ import io.moldau.log.clean.CleaningPace;
 import io.moldau.testing.StagesFaults;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.stream.LongStream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Each low bit of each base offset, in every way that compaction can leave a short log.
 @StagesFaults
@@ -20,8 +21,8 @@ class FlippedOffsetTest {
     private static final int LAST = 8;
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void noBatchIsLostOrServedAtAnotherOffset(boolean replicated) {
+    @CsvSource({"false, 0", "false, 1", "true, 0"})
+    void noBatchIsLostOrServedAtAnotherOffset(boolean replicated, int msApart) {
         var all = new SoftAssertions();
         for (int layout = 0; layout < 1 << (LAST - 1); layout++) {
             int kept = 1 | (layout << 1) | (1 << LAST);
@@ -31,7 +32,7 @@ class FlippedOffsetTest {
             for (int flip = 0; flip < offsets.length * 4; flip++) {
                 int batch = flip / 4;
                 int bit = flip % 4;
-                all.assertThatCode(() -> flipAndRepair(offsets, batch, bit, replicated))
+                all.assertThatCode(() -> flipAndRepair(offsets, batch, bit, replicated, msApart))
                         .as("bit %d of %d in %s", bit, offsets[batch], Arrays.toString(offsets))
                         .doesNotThrowAnyException();
             }
@@ -39,8 +40,9 @@ class FlippedOffsetTest {
         all.assertAll();
     }
 
-    private static void flipAndRepair(long[] offsets, int batch, int bit, boolean replicated) throws IOException {
-        var corrupt = DamagedLog.withOffsets(offsets);
+    private static void flipAndRepair(long[] offsets, int batch, int bit, boolean replicated, int msApart)
+            throws IOException {
+        var corrupt = DamagedLog.withOffsets(Duration.ofMillis(msApart), offsets);
         corrupt.restart().open();
         corrupt.flipInBatch(batch, Long.BYTES - 1, bit);
         assertThat(corrupt.refused()).contains(offsets[batch]);
@@ -59,6 +61,8 @@ class FlippedOffsetTest {
 
         // This also compares every batch that is served.
         Set<Long> refused = corrupt.refused();
-        assertThat(refused).hasSizeLessThanOrEqualTo(replicated ? 0 : 2);
+        boolean overlapsPrevious = batch > 0 && (offsets[batch] ^ (1 << bit)) <= offsets[batch - 1];
+        boolean certain = replicated || (msApart > 0 && !overlapsPrevious);
+        assertThat(refused).hasSizeLessThanOrEqualTo(certain ? 0 : 2);
     }
 }

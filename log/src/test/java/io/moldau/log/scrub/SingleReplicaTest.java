@@ -2,7 +2,9 @@ package io.moldau.log.scrub;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.log.LogFixture;
 import io.moldau.log.clean.CleaningPace;
+import io.moldau.log.segment.SegmentFiles;
 import io.moldau.testing.StagesFaults;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
@@ -41,11 +43,18 @@ class SingleReplicaTest {
     }
 
     @Test
-    void anOffsetIsNotGuessedIfSeveralFitIntoTheGap() throws IOException {
+    void anOffsetIsNotGuessedIfTheIndexCouldBeCorruptInstead() throws IOException {
         var corrupt = DamagedLog.withOffsets(0, 4, 9);
-        corrupt.flipInBatch(1, LAST_OFFSET_BYTE, 2);
+        corrupt.flipInBatch(1, LAST_OFFSET_BYTE, 0);
 
         assertThat(repair(corrupt)).singleElement().matches(it -> it.holds(4));
+
+        // The manual's remedy.
+        corrupt.fixture.dirs().close();
+        corrupt.storage.delete(SegmentFiles.path(DamagedLog.PARTITION, 0, ".index"));
+        assertThat(LogFixture.batches(corrupt.fixture.reopen()))
+                .extracting(RecordBatch::baseOffset)
+                .containsExactly(0L, 5L, 9L);
     }
 
     private static boolean isProvenLost(DamagedLog corrupt) throws IOException {
