@@ -8,6 +8,7 @@ import io.moldau.log.producer.ProducerStates;
 import io.moldau.log.recovery.OffsetFile;
 import io.moldau.log.recovery.PartitionMetadataFile;
 import io.moldau.log.recovery.SkippedRangeFile;
+import io.moldau.log.scrub.Damage;
 import io.moldau.log.segment.FilePayload;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentFiles;
@@ -65,6 +66,7 @@ public final class FutureLog {
         /// Up to here the file has bytes of an earlier run.
         int reusable;
         int copied;
+        long nextOffset;
         long abortedUpTo;
         /// Nothing comes any more, and all is durable.
         boolean complete;
@@ -73,6 +75,7 @@ public final class FutureLog {
             this.source = source;
             this.copy = copy;
             this.reusable = reusable;
+            this.nextOffset = source.baseOffset();
         }
     }
 
@@ -310,6 +313,7 @@ public final class FutureLog {
 
     /// Copies the whole batches that the buffer can hold, but at least one.
     private int copyBatches(Part part, int end, ByteBuffer scratch) throws IOException {
+        verify(part, scratch.capacity());
         int from = part.copied;
         var buffer = read(part.source, from, end, scratch);
         int whole = wholeBatches(part, buffer, end);
@@ -326,10 +330,24 @@ public final class FutureLog {
                     batch,
                     from + batches.nextPosition() - batch.sizeInBytes(),
                     log.config().indexIntervalBytes());
+            part.nextOffset = batch.nextOffset();
             endOffset = Math.max(endOffset, batch.nextOffset());
         }
         onTarget(part.copy::limitUnsavedEntries);
         return whole;
+    }
+
+    /// The copy gets new indexes, which would confirm a corrupt offset. The log also has what it finds repaired.
+    private void verify(Part part, int bytes) throws CorruptLogException {
+        long offset = Math.max(part.nextOffset, log.view().localLogStartOffset());
+        if (log.readVerified(offset, bytes) instanceof ReadOutcome.Slice(LogSlice slice)) {
+            slice.release();
+        }
+        for (Damage range : log.damages()) {
+            if (range.ofRecords() && range.segment() == part.source.baseOffset()) {
+                throw damaged(part, range.fromPosition());
+            }
+        }
     }
 
     /// Copies one batch that is larger than the buffer, piece by piece.
@@ -355,6 +373,7 @@ public final class FutureLog {
             part.copy.publish(part.copied);
         }
         part.copy.index(batch, from, log.config().indexIntervalBytes());
+        part.nextOffset = batch.nextOffset();
         endOffset = Math.max(endOffset, batch.nextOffset());
         return size;
     }

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,6 +70,7 @@ public final class Cleaning {
     private final long nowMs;
     private final OffsetMap newest;
     private final RecordScanner reader;
+    private final Function<LogSegment, BatchScan.Visitor> offsetChecks;
     private final RecordKey key = new RecordKey();
     private boolean unreadableReported;
     private long previousBatchOffset = -1;
@@ -80,12 +82,14 @@ public final class Cleaning {
     private long bytesBefore;
     private long bytesAfter;
 
+    /// @param offsetChecks for one scan of a segment: rejects a batch whose base offset is corrupt
     /// @param nowMs the wall clock, against which the age of tombstones is measured
     public Cleaning(
             SegmentedLog log,
             SegmentSet view,
             Settings config,
             RecordScanner reader,
+            Function<LogSegment, BatchScan.Visitor> offsetChecks,
             CleanerConfig cleaner,
             Workspace workspace,
             CleaningPace pace,
@@ -96,6 +100,7 @@ public final class Cleaning {
         this.workspace = workspace;
         this.pace = pace;
         this.reader = reader;
+        this.offsetChecks = offsetChecks;
         this.nowMs = nowMs;
         this.newest = new OffsetMap(cleaner.mapBytes(), cleaner.mapLoadFactor());
     }
@@ -392,7 +397,7 @@ public final class Cleaning {
 
     private void scan(LogSegment segment, int from, BatchScan.Visitor visitor) throws IOException {
         int size = segment.sizeInBytes();
-        var walk = new Walk(segment, visitor);
+        var walk = new Walk(offsetChecks.apply(segment), visitor);
         try {
             int end = workspace.scan.scan(segment, from, size, true, walk);
             if (end < size && !walk.stopped) {
@@ -405,24 +410,20 @@ public final class Cleaning {
     }
 
     private static final class Walk implements BatchScan.Visitor {
-        private final LogSegment segment;
+        private final BatchScan.Visitor check;
         private final BatchScan.Visitor visitor;
-        private long nextOffset;
         private boolean stopped;
 
-        Walk(LogSegment segment, BatchScan.Visitor visitor) {
-            this.segment = segment;
+        Walk(BatchScan.Visitor check, BatchScan.Visitor visitor) {
+            this.check = check;
             this.visitor = visitor;
-            this.nextOffset = segment.baseOffset();
         }
 
         @Override
         public boolean visit(RecordBatch batch, int position) throws IOException {
-            // The checksum does not cover the offset.
-            if (batch.baseOffset() < nextOffset || !segment.canHold(batch.lastOffset())) {
+            if (!check.visit(batch, position)) {
                 return false;
             }
-            nextOffset = batch.nextOffset();
             stopped = !visitor.visit(batch, position);
             return !stopped;
         }

@@ -12,6 +12,7 @@ import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.clean.CleaningPolicy;
 import io.moldau.log.clean.Expiry;
 import io.moldau.log.clean.ExpiryGate;
+import io.moldau.log.scrub.OffsetChecks;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.storage.CorruptLogException;
@@ -305,7 +306,8 @@ public final class LogCleaner {
                         topic.indexIntervalBytes());
                 var reader = new BatchReader(log.recordMemory().decompression());
                 long nowMs = time.milliseconds();
-                var result = new Cleaning(log, view, settings, reader, config, workspace, pace, nowMs)
+                var checks = new OffsetChecks(view);
+                var result = new Cleaning(log, view, settings, reader, checks::of, config, workspace, pace, nowMs)
                         .run(from, upTo, expiry(log, view, nowMs), log::raiseExpiredBelow);
                 return switch (result) {
                     case Cleaning.Result.Ended ignored -> upTo;

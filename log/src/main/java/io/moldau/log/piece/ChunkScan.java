@@ -15,13 +15,16 @@ final class ChunkScan {
 
     private static final int WINDOW_BYTES = 256 * 1024;
 
-    /// Judges the leader epoch of each batch, which its checksum does not cover.
-    interface EpochCheck {
+    /// Judges the base offset and leader epoch of each batch, which its checksum does not cover.
+    interface HeaderCheck {
         void verify(long offset, int epoch) throws IOException;
+
+        /// Offsets are missing, so a batch may have moved without overlapping another.
+        default void foundGap() throws IOException {}
     }
 
     private final ObjectContent records;
-    private final EpochCheck epochs;
+    private final HeaderCheck headers;
     private final long size;
     private final ByteBuffer window;
     private long windowEnd;
@@ -30,8 +33,8 @@ final class ChunkScan {
     private final CRC32C batchCrc = new CRC32C();
     private final CRC32C chunkCrc = new CRC32C();
 
-    ChunkScan(ObjectContent records, EpochCheck epochs) {
-        this.epochs = epochs;
+    ChunkScan(ObjectContent records, HeaderCheck headers) {
+        this.headers = headers;
         this.records = records;
         this.size = records.size();
         this.window = ByteBuffer.allocate((int) Math.min(size, WINDOW_BYTES)).limit(0);
@@ -59,6 +62,9 @@ final class ChunkScan {
                     || batchEnd > endOffset) {
                 throw new CorruptBatchException(nextOffset, "has an invalid header");
             }
+            if (batchBase > nextOffset) {
+                headers.foundGap();
+            }
             if (position > chunkStart && position - chunkStart + batchBytes > chunkBytes) {
                 chunks.add(finish(chunkStart, position, firstOffset, nextOffset, maxTimestamp));
                 chunkStart = position;
@@ -68,10 +74,13 @@ final class ChunkScan {
                 maxTimestamp = -1;
             }
             verifyBatch(batchBytes, batchBase);
-            epochs.verify(batchBase, header.getInt(RecordBatch.PARTITION_LEADER_EPOCH_OFFSET));
+            headers.verify(batchBase, header.getInt(RecordBatch.PARTITION_LEADER_EPOCH_OFFSET));
             maxTimestamp = Math.max(maxTimestamp, header.getLong(RecordBatch.MAX_TIMESTAMP_OFFSET));
             nextOffset = batchEnd;
             position += batchBytes;
+        }
+        if (nextOffset < endOffset) {
+            headers.foundGap();
         }
         if (position > chunkStart) {
             chunks.add(finish(chunkStart, position, firstOffset, nextOffset, maxTimestamp));

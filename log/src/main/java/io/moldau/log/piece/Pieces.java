@@ -46,10 +46,10 @@ public final class Pieces {
     }
 
     static List<Chunk> scan(
-            ObjectContent records, long baseOffset, long endOffset, int chunkBytes, ChunkScan.EpochCheck epochs)
+            ObjectContent records, long baseOffset, long endOffset, int chunkBytes, ChunkScan.HeaderCheck headers)
             throws StoreException {
         try {
-            return new ChunkScan(records, epochs).run(baseOffset, endOffset, chunkBytes);
+            return new ChunkScan(records, headers).run(baseOffset, endOffset, chunkBytes);
         } catch (IOException e) {
             throw new StoreException(
                     Kind.SOURCE, "Cannot upload offsets " + baseOffset + " to " + endOffset + ": " + e.getMessage(), e);

@@ -49,7 +49,7 @@ public record SegmentPiece(ObjectContent records, PieceIndex index) {
             }
         };
         var chunks = Pieces.scan(
-                records, segment.baseOffset(), log.endOf(index), chunkBytes, new SegmentEpochs(log, index, offset));
+                records, segment.baseOffset(), log.endOf(index), chunkBytes, new SegmentHeaders(log, index, offset));
         // Kafka leaves gaps at the end of a segment. Replicas need not agree on the leader epoch of an offset there.
         long end = chunks.isEmpty() ? log.endOf(index) : chunks.getLast().endOffset();
         byte[] producers = log.producerSnapshotBefore(index + 1);

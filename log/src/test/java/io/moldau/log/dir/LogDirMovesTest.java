@@ -43,6 +43,8 @@ import java.util.Random;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Moves between log directories: that what was written is there afterwards, and once, whatever
 /// happens on the way.
@@ -308,6 +310,22 @@ class LogDirMovesTest {
         machine.storage.flipBit(file, 8 * 65);
         assertThatThrownBy(() -> step(move)).isInstanceOf(ApiException.class).hasMessageContaining(file.toString());
         assertThat(machine.dirs.directories()).allMatch(LogDirState.Online.class::isInstance);
+    }
+
+    /// In the second batch's base offset, or in its records.
+    @ParameterizedTest
+    @ValueSource(ints = {6, 65})
+    void aMoveHasACorruptBatchRepaired(int position) throws Exception {
+        var machine = new Machine(1);
+        machine.append("one");
+        machine.append("two");
+        var move = machine.begin(SECOND);
+        var file = FIRST.resolve("topic-0/00000000000000000000.log");
+        machine.storage.flipBit(file, 8 * (machine.storage.size(file) / 2 + position));
+
+        assertThatThrownBy(() -> step(move)).isInstanceOf(ApiException.class).hasMessageContaining(file.toString());
+
+        assertThat(machine.log().damages()).singleElement().matches(it -> it.holds(1));
     }
 
     @Test

@@ -1,13 +1,18 @@
 package io.moldau.log.scrub;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.log.clean.CleanerConfig;
 import io.moldau.log.clean.CleaningPace;
+import io.moldau.log.piece.CorruptBatchException;
+import io.moldau.log.piece.SegmentPiece;
 import io.moldau.testing.StagesFaults;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.LongStream;
 import org.assertj.core.api.SoftAssertions;
@@ -38,6 +43,26 @@ class FlippedOffsetTest {
             }
         }
         all.assertAll();
+    }
+
+    /// Into a gap, to the start of one, and beyond the segment.
+    @ParameterizedTest
+    @CsvSource({"1, 0", "1, 1", "2, 1", "2, 4"})
+    void compactionAndUploadsDoNotMakeItPermanent(int batch, int bit) throws IOException {
+        var corrupt = DamagedLog.withOffsets(0, 3, 10);
+        corrupt.log().setHighWatermark(11);
+        corrupt.log().roll();
+        corrupt.flipInBatch(batch, Long.BYTES - 1, bit);
+        var cleaner = corrupt.fixture.dirs().cleaner();
+
+        try (var view = Objects.requireNonNull(corrupt.log().pinSegments())) {
+            assertThatThrownBy(() -> SegmentPiece.of(view, 0, 0, 1 << 10, () -> null, () -> {}))
+                    .hasCauseInstanceOf(CorruptBatchException.class);
+        }
+        assertThat(cleaner.cleanNext(new CleanerConfig(1 << 16, 0.9, 1 << 15), CleaningPace.UNBOUNDED))
+                .isTrue();
+
+        assertThat(cleaner.uncleanable()).containsExactly(corrupt.log().topicPartition());
     }
 
     private static void flipAndRepair(long[] offsets, int batch, int bit, boolean replicated, int msApart)

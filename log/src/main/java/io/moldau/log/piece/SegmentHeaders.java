@@ -6,16 +6,16 @@ import io.moldau.log.segment.SegmentSet;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// Compares the epochs of a segment's batches with the log's history before an upload, after which no replica could
-/// repair them. The history may be what is wrong, so at the first difference the scrub's rules decide.
-final class SegmentEpochs implements ChunkScan.EpochCheck {
+/// Verifies the offsets and epochs of a segment's batches before an upload, after which no replica could repair them. A
+/// gap may be from compaction and the epoch history may be what is wrong, so in doubt the scrub's rules decide.
+final class SegmentHeaders implements ChunkScan.HeaderCheck {
 
     private final SegmentSet log;
     private final int index;
     private final long fromOffset;
     private boolean verified;
 
-    SegmentEpochs(SegmentSet log, int index, long fromOffset) {
+    SegmentHeaders(SegmentSet log, int index, long fromOffset) {
         this.log = log;
         this.index = index;
         this.fromOffset = fromOffset;
@@ -26,11 +26,18 @@ final class SegmentEpochs implements ChunkScan.EpochCheck {
         int known = verified ? -1 : log.leaderEpochs().epochForOffset(offset);
         if (known >= 0 && known != epoch) {
             verifySegment();
-            verified = true;
+        }
+    }
+
+    @Override
+    public void foundGap() throws IOException {
+        if (!verified) {
+            verifySegment();
         }
     }
 
     private void verifySegment() throws IOException {
+        verified = true;
         var bounds = new SegmentCheck.Bounds(log.sizeOf(index), log.endOf(index), log.leaderEpochs());
         var check = new SegmentCheck(log.segments().get(index), bounds, ByteBuffer.allocate(64 << 10));
         while (check.nextPosition() < bounds.size()) {
