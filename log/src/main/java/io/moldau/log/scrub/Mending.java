@@ -71,11 +71,33 @@ public final class Mending {
             var segments = view.segments();
             for (int i = 0; i + 1 < segments.size(); i++) {
                 if (segments.get(i).baseOffset() == damage.segment()) {
-                    return mend(view, segments.get(i), view.endOf(i));
+                    LogSegment segment = segments.get(i);
+                    return view.storage().usableBytes(view.directory()) < segment.sizeInBytes()
+                            ? withoutSpace(view, segment, damage)
+                            : mend(view, segment, view.endOf(i));
                 }
             }
             return Outcome.LATER;
         }
+    }
+
+    /// A copy that cannot fit would fill the disk for all other logs. Readers still learn whether to wait.
+    private Outcome withoutSpace(SegmentSet view, LogSegment segment, Damage damage) throws IOException {
+        long from = Math.max(damage.fromOffset(), view.localLogStartOffset());
+        try {
+            if (from < damage.toOffset()
+                    && readError == null
+                    && source.fetch(log, from, damage.toOffset()) == null
+                    && CorruptHeader.corrected(segment, damage, view.leaderEpochs()) == null) {
+                return Outcome.NOT_TO_BE_HAD;
+            }
+        } finally {
+            source.release();
+        }
+        throw new ApiException(
+                Errors.KAFKA_STORAGE_ERROR,
+                "the repair needs " + segment.sizeInBytes() + " free bytes in '" + view.directory()
+                        + "'. Free disk space, or move leadership to another replica");
     }
 
     /// Reads a range of records again, since it may have been recorded during a transient read error.

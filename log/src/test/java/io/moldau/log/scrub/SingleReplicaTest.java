@@ -57,6 +57,22 @@ class SingleReplicaTest {
                 .containsExactly(0L, 5L, 9L);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRepairThatCannotFitWaitsForSpaceButReportsLostRecords(boolean repairable) throws IOException {
+        var corrupt = DamagedLog.withOffsets(LongStream.range(0, 40).toArray());
+        corrupt.log().roll();
+        corrupt.flipInBatch(38, repairable ? RecordBatch.MAGIC_OFFSET : RecordBatch.HEADER_SIZE, 0);
+        corrupt.storage.capacity(1 << 20);
+        corrupt.storage.capacity((1 << 20) - corrupt.storage.usableBytes(DamagedLog.DIRECTORY) + 4_000);
+
+        assertThat(repair(corrupt)).singleElement().matches(it -> it.hopeless() != repairable);
+
+        corrupt.storage.capacity(1 << 20);
+        corrupt.time.advanceMillis(5_000);
+        assertThat(repair(corrupt)).hasSize(repairable ? 0 : 1);
+    }
+
     private static boolean isProvenLost(DamagedLog corrupt) throws IOException {
         return LostBatch.isProven(corrupt.log(), repair(corrupt).getFirst());
     }
