@@ -38,12 +38,13 @@ final class FollowerAppender {
 
     /// Appends the whole batches up to the first one of a later leader epoch.
     ///
+    /// @param verified whether all their base offsets are, and not only the first
     /// @return how many bytes they are
-    int append(ByteBuffer records, int leaderEpoch) {
+    int append(ByteBuffer records, int leaderEpoch, boolean verified) {
         content.lock();
         try {
             content.ensureOpen();
-            return appendFitting(records, leaderEpoch);
+            return appendFitting(records, leaderEpoch, verified);
         } catch (IOException e) {
             throw home.unlessFull(e);
         } finally {
@@ -56,7 +57,7 @@ final class FollowerAppender {
         }
     }
 
-    private int appendFitting(ByteBuffer records, int leaderEpoch) throws IOException {
+    private int appendFitting(ByteBuffer records, int leaderEpoch, boolean verified) throws IOException {
         home.checkOnline();
         long nowMs = environment.time().milliseconds();
         long expected = content.state().view().logEndOffset();
@@ -87,6 +88,9 @@ final class FollowerAppender {
                         "The leader of " + home.topicPartition() + " sent offset " + batch.baseOffset()
                                 + ", the next one here is " + next);
             }
+            if (batch.baseOffset() > next && firstOffset >= 0 && !verified && !hasSuccessor(records, batch)) {
+                break;
+            }
             firstOffset = firstOffset < 0 ? batch.baseOffset() : firstOffset;
             gaps |= batch.baseOffset() > next;
             next = batch.nextOffset();
@@ -114,6 +118,12 @@ final class FollowerAppender {
         }
         writer.finish(active, end - start, next);
         return end - start;
+    }
+
+    /// Whether the response shows that the next batch begins after this one.
+    private boolean hasSuccessor(ByteBuffer records, RecordBatch batch) {
+        int position = batches.nextPosition();
+        return records.limit() - position >= Long.BYTES && records.getLong(position) >= batch.nextOffset();
     }
 
     /// Where records were deleted, a log may begin within a batch. Its leader sends the batch whole, and a replica that

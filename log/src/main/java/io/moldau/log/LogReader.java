@@ -5,7 +5,7 @@ import io.moldau.common.Errors;
 import io.moldau.log.scrub.Damage;
 import io.moldau.log.scrub.ReadGuard;
 import io.moldau.log.scrub.SegmentCheck;
-import io.moldau.log.segment.BatchHeader;
+import io.moldau.log.segment.CheckedRegions;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.storage.DiskException;
 import io.moldau.wire.record.RecordBatch;
@@ -146,9 +146,17 @@ final class LogReader {
                 int size = last ? current.activeSize() : segment.sizeInBytes();
                 var header = segment.headers(scratch);
                 boolean corrupt = guard.awaitsRepair(segment);
-                int start = corrupt ? -1 : segment.positionOf(offset, size, header);
+                int start = corrupt ? -1 : segment.positionUnlessAfterGap(offset, size, header);
+                if (start < 0 && !corrupt && !verify) {
+                    // Only the batch after the gap is in doubt, so the others need not be read.
+                    var first = admit(current, i, offset, 1);
+                    if (first == null) {
+                        continue;
+                    }
+                    start = first.found().isEmpty() ? first.start() : -1;
+                }
                 int end = size;
-                if (verify || start < 0 || !isChecked(segment, header, start, offset, checkedBytes, size)) {
+                if (verify || start < 0 || !isChecked(segment, start, checkedBytes, size)) {
                     var admission = admit(current, i, offset, checkedBytes);
                     if (admission == null) {
                         continue;
@@ -345,8 +353,8 @@ final class LogReader {
         int size = current.sizeOf(index);
         long from = guard.behindHopeless(segment, offset);
         var header = segment.headers(environment.scratch().get());
-        int start = guard.awaitsRepair(segment) ? -1 : segment.positionOf(from, size, header);
-        return start >= 0 && isChecked(segment, header, start, from, maxBytes, size)
+        int start = guard.awaitsRepair(segment) ? -1 : segment.positionUnlessAfterGap(from, size, header);
+        return start >= 0 && isChecked(segment, start, maxBytes, size)
                 ? new ReadGuard.Admission(start, (int) Math.min(size, start + (long) maxBytes), null, List.of())
                 : admit(current, index, from, maxBytes);
     }
@@ -376,16 +384,11 @@ final class LogReader {
 
     // ---- what is given out
 
-    private boolean isChecked(LogSegment segment, BatchHeader header, int start, long offset, int maxBytes, int size)
-            throws IOException {
+    private boolean isChecked(LogSegment segment, int start, int maxBytes, int size) {
         int end = (int) Math.min(size, start + Math.max(maxBytes, 1L));
-        var checked = segment.checkedRegions();
-        return switch (checked.of(start, end, size, environment.time().nanoseconds(), environment.checkedForNanos())) {
-            case WRITTEN -> true;
-            // The batch that holds the offset may stand before, where nobody has looked, and not look like it any more.
-            case CHECKED -> header.moveTo(start, size) && header.baseOffset() <= offset;
-            case UNKNOWN -> false;
-        };
+        long nowNanos = environment.time().nanoseconds();
+        return segment.checkedRegions().of(start, end, size, nowNanos, environment.checkedForNanos())
+                != CheckedRegions.Knowledge.UNKNOWN;
     }
 
     /// Checks what a reader is to be given; null if the segment has nothing at or behind the offset.

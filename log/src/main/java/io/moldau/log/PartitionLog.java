@@ -346,7 +346,13 @@ public final class PartitionLog implements ScrubbedLog {
     /// left out, and so is everything from the first batch of a later leader epoch on: the log was
     /// asked of the leader of this one. Returns how many of the bytes were appended.
     public int appendAsFollower(ByteBuffer records, int leaderEpoch) {
-        return followerAppender().append(records, leaderEpoch);
+        return followerAppender().append(records, leaderEpoch, true);
+    }
+
+    /// As [#appendAsFollower(ByteBuffer, int)], but stops at a gap that a corrupt base offset could explain. The next
+    /// fetch then begins in that gap, which makes the leader verify it.
+    public int appendFetched(ByteBuffer records, int leaderEpoch) {
+        return followerAppender().append(records, leaderEpoch, false);
     }
 
     /// Begins a new segment now, unless the active one is empty.

@@ -132,7 +132,7 @@ final class FollowerAppends {
                                         records.buffer(),
                                         partition.services.time().milliseconds())
                                 : records.buffer();
-                        appendFetched(batches, fetchOffset, term.leaderEpoch());
+                        appendFetched(batches, fetchOffset, term);
                         fetchedFrom = term.leaderId();
                         if (copying && hasCaughtUp()) {
                             copying = false;
@@ -223,8 +223,11 @@ final class FollowerAppends {
     }
 
     /// Inside the mailbox.
-    private void appendFetched(ByteBuffer batches, long fetchOffset, int leaderEpoch) {
-        int appended = log.appendAsFollower(batches, leaderEpoch);
+    private void appendFetched(ByteBuffer batches, long fetchOffset, FollowerTerm term) {
+        // A restore has no leader. Its batches are verified, and it does not send them again.
+        int appended = term.leaderId() == PartitionRegistration.NO_LEADER
+                ? log.appendAsFollower(batches, term.leaderEpoch())
+                : log.appendFetched(batches, term.leaderEpoch());
         if (appended > 0) {
             partition.traffic().replicatedIn(appended);
             // For consumers that read here (KIP-392), and for those who come when this replica leads.

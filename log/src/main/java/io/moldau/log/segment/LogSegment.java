@@ -475,6 +475,21 @@ public final class LogSegment {
         return header.find(offset, Math.max(start, indexedPositionAtOrBefore(offset, end, header)), end);
     }
 
+    /// As [#positionOf], but -1 unless that batch adjoins the previous one. A corrupt base offset looks like a gap,
+    /// which
+    /// a reader would skip for good.
+    public int positionUnlessAfterGap(long offset, int end, BatchHeader header) throws IOException {
+        long expected = baseOffset;
+        int from = indexedPositionAtOrBefore(offset - 1, end, header);
+        for (int position = from; header.moveTo(position, end); position = header.nextPosition()) {
+            if (header.lastOffset() >= offset) {
+                return header.baseOffset() == expected ? position : -1;
+            }
+            expected = header.lastOffset() + 1;
+        }
+        return -1;
+    }
+
     /// Where a scan for the offset begins: at a batch that starts at or before it, or at 0.
     public int indexedPositionAtOrBefore(long offset, int end, BatchHeader header) throws IOException {
         int from = indexes().positionAtOrBefore(offset);

@@ -247,7 +247,7 @@ final class DamagedLog {
         return refused;
     }
 
-    private boolean isServed(long offset, int maxBytes) {
+    boolean isServed(long offset, int maxBytes) {
         var bytes = read(offset, maxBytes);
         if (bytes == null) {
             return false;

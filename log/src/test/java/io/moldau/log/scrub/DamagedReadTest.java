@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.log.LogConfig;
 import io.moldau.log.LogFixture;
 import io.moldau.log.ReadOutcome;
 import io.moldau.log.storage.SimulatedStorage;
@@ -16,6 +17,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -112,29 +114,40 @@ class DamagedReadTest {
     }
 
     @Seeds(count = 20)
-    void aFirstBatchIsConfirmedUnlessAnOffsetThereIsWrong(long seed) throws IOException {
+    void everyBatchOfAnIntactLogIsConfirmed(long seed) throws IOException {
         var random = new Random(seed);
         var damaged = DamagedLog.contiguous(random);
         for (long offset : damaged.written.keySet()) {
             assertThat(confirmedBatch(damaged, offset)).isEqualTo(damaged.written.get(offset));
         }
-
-        long second = damaged.written.firstEntry().getValue().remaining();
-        damaged.storage.flipBit(
-                DamagedLog.PARTITION.resolve("00000000000000000000.log"), (second + 7) * 8 + random.nextInt(4));
-
-        for (long offset : damaged.written.keySet()) {
-            assertThat(confirmedBatch(damaged, offset)).isIn(null, damaged.written.get(offset));
-        }
     }
 
     @Test
-    void aBatchThatMovedToTheEndOfItsGapIsNotConfirmed() throws IOException {
-        var damaged = DamagedLog.withOffsets(0, 2, 3);
+    void aBatchThatDoesNotAdjoinItsSuccessorIsNotConfirmed() throws IOException {
+        var damaged = DamagedLog.withOffsets(0, 1, 2, 3, 4);
+        damaged.fixture.config(LogConfig.DEFAULTS);
+        assertThat(confirmedBatch(damaged, 2)).isNotNull();
 
-        damaged.flipInBatch(0, 7, 0);
+        damaged.flipInBatch(3, 7, 0);
 
-        assertThat(confirmedBatch(damaged, 1)).isNull();
+        assertThat(confirmedBatch(damaged, 2)).isNull();
+    }
+
+    @Test
+    void noBatchOfACompactedLogIsConfirmed() throws IOException {
+        assertThat(confirmedBatch(DamagedLog.withOffsets(0, 1, 2), 1)).isNull();
+    }
+
+    /// The first batch, one without an index entry, and one with.
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2, 10})
+    void aRecentBatchIsNotServedInThePlaceOfItsSuccessor(int batch) throws IOException {
+        var damaged = DamagedLog.withOffsets(LongStream.range(0, 14).toArray());
+
+        damaged.flipInBatch(batch, 7, 0);
+
+        assertThat(damaged.isServed(batch + 1, 1)).isTrue();
+        assertThat(damaged.log().damages()).singleElement().matches(it -> it.holds(batch));
     }
 
     private static @Nullable ByteBuffer confirmedBatch(DamagedLog damaged, long offset) throws IOException {

@@ -32,6 +32,8 @@ import java.util.Set;
 import java.util.function.LongConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Replicas that follow each other: what is acknowledged stays, logs agree, the ISR is what it says.
 class ReplicationTest {
@@ -88,6 +90,30 @@ class ReplicationTest {
         cluster.pass(5000);
 
         assertThat(broker(2).values()).containsExactly("a", "b");
+    }
+
+    /// Offset 5 becomes 1 or 7, and is the first or the last batch of a fetch.
+    @ParameterizedTest
+    @CsvSource({"2, 1", "1, 1", "1, 6"})
+    void aFlippedOffsetOnTheLeaderLeavesNoGapOnAFollower(int bit, int batchesPerFetch) throws IOException {
+        start(1, 1, 1, 2);
+        broker(2).crash(false);
+        cluster.lead(1, List.of(1));
+        cluster.settle();
+        List<String> values = List.of("abcdefghij".split(""));
+        values.forEach(broker(1)::produce);
+        cluster.pass(1000);
+        var log = broker(1).partition().log();
+        log.roll();
+        int batchBytes = (int) log.view().sizeInBytes() / values.size();
+        broker(1).storage.flipBit(log.directory().resolve("00000000000000000000.log"), (5L * batchBytes + 7) * 8 + bit);
+        cluster.fetchMaxBytes = batchesPerFetch * batchBytes;
+
+        broker(2).restart();
+        cluster.pass(5000);
+
+        assertThat(broker(2).values()).isEqualTo(values.subList(0, 5));
+        assertThat(log.damages()).singleElement().matches(it -> it.holds(5));
     }
 
     @Seeds(count = 20)
