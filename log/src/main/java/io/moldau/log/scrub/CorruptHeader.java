@@ -14,7 +14,7 @@ final class CorruptHeader {
 
     private CorruptHeader() {}
 
-    /// Null unless the range is one batch with a valid checksum and one wrong field, whose value is certain.
+    /// Null unless the range is one batch with a valid checksum and one wrong field.
     static @Nullable ByteBuffer corrected(LogSegment segment, Damage range, LeaderEpochHistory epochs)
             throws IOException {
         int size = range.toPosition() - range.fromPosition();
@@ -37,7 +37,7 @@ final class CorruptHeader {
             batch.setBaseOffset(onlyOffsetThatFits(batch, range));
         } else if (hasEpochOutOfOrder(batch, range, epochs)) {
             header.putInt(RecordBatch.PARTITION_LEADER_EPOCH_OFFSET, epochs.epochForOffset(batch.baseOffset()));
-        } else {
+        } else if (!contradictsIndex(segment, batch, range)) {
             return null;
         }
         int epoch = epochs.epochForOffset(batch.baseOffset());
@@ -51,6 +51,13 @@ final class CorruptHeader {
 
     private static boolean fits(RecordBatch batch, long baseOffset, Damage range) {
         return range.holds(baseOffset) && range.holds(baseOffset + batch.lastOffsetDelta());
+    }
+
+    // Nothing shows which is wrong, so the batch stays as it is. Within one gap, the order of records is the same.
+    private static boolean contradictsIndex(LogSegment segment, RecordBatch batch, Damage range) throws IOException {
+        return segment.entries().at(range.fromPosition()) instanceof LogSegment.IndexEntry entry
+                && entry.lastOffset() != batch.lastOffset()
+                && !segment.isInTimeIndex(entry.lastOffset(), batch.maxTimestamp());
     }
 
     /// The base offset by the offset index, if it differs in one bit. Where the batch's own fits too, the entry could

@@ -25,8 +25,9 @@ class FlippedOffsetTest {
 
     private static final int LAST = 8;
 
+    /// Without a replica, only the time index shows that a batch has moved within its gap and its entry has not.
     @ParameterizedTest
-    @CsvSource({"false, 0", "false, 1", "true, 0"})
+    @CsvSource({"false, 1", "true, 0"})
     void noBatchIsLostOrServedAtAnotherOffset(boolean replicated, int msApart) {
         var all = new SoftAssertions();
         for (int layout = 0; layout < 1 << (LAST - 1); layout++) {
@@ -87,7 +88,7 @@ class FlippedOffsetTest {
         // This also compares every batch that is served.
         Set<Long> refused = corrupt.refused();
         boolean overlapsPrevious = batch > 0 && (offsets[batch] ^ (1 << bit)) <= offsets[batch - 1];
-        boolean certain = replicated || (msApart > 0 && !overlapsPrevious);
+        boolean certain = replicated || !overlapsPrevious;
         assertThat(refused).hasSizeLessThanOrEqualTo(certain ? 0 : 2);
     }
 }

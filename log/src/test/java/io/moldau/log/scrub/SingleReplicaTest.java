@@ -43,16 +43,25 @@ class SingleReplicaTest {
     }
 
     @Test
-    void anOffsetIsNotGuessedIfTheIndexCouldBeCorruptInstead() throws IOException {
+    void aFlippedIndexEntryThatFitsIntoTheGapCostsNoBatch() throws IOException {
+        var corrupt = DamagedLog.withOffsets(0, 4, 9);
+        corrupt.restart();
+        // The second entry's offset becomes 5.
+        corrupt.storage.flipBit(SegmentFiles.path(DamagedLog.PARTITION, 0, ".index"), (8 + 3) * 8);
+
+        assertThat(repair(corrupt)).isEmpty();
+
+        assertThat(corrupt.refused()).isEmpty();
+    }
+
+    @Test
+    void aBatchThatOnlyItsIndexEntryContradictsKeepsItsOffset() throws IOException {
         var corrupt = DamagedLog.withOffsets(0, 4, 9);
         corrupt.flipInBatch(1, LAST_OFFSET_BYTE, 0);
 
-        assertThat(repair(corrupt)).singleElement().matches(it -> it.holds(4));
+        assertThat(repair(corrupt)).isEmpty();
 
-        // The manual's remedy.
-        corrupt.fixture.dirs().close();
-        corrupt.storage.delete(SegmentFiles.path(DamagedLog.PARTITION, 0, ".index"));
-        assertThat(LogFixture.batches(corrupt.fixture.reopen()))
+        assertThat(LogFixture.batches(corrupt.log()))
                 .extracting(RecordBatch::baseOffset)
                 .containsExactly(0L, 5L, 9L);
     }
