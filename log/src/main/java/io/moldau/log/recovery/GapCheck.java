@@ -6,6 +6,7 @@ import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.storage.CorruptLogException;
 import io.moldau.log.storage.LogStorage;
+import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -68,10 +69,16 @@ final class GapCheck {
         return lastGap;
     }
 
-    /// A corrupt header before the last batch hides the end of the segment, but no file is missing then.
+    /// A corrupt header hides the end of the segment, but no file is missing then.
     private boolean endsIntactAt(LogSegment segment, long endOffset) throws IOException {
         int size = segment.sizeInBytes();
         var found = finder.find(segment, endOffset - 1, size, endOffset);
+        if (!found.isIntact(size) && found.position() > 0) {
+            return CorruptBatch.reconstruct(segment.file(), found.position(), size) instanceof RecordBatch last
+                    && found.position() + last.sizeInBytes() == size
+                    && (last.nextOffset() == endOffset
+                            || found.firstOffset() + last.lastOffsetDelta() + 1 == endOffset);
+        }
         var header = new BatchHeader(segment.file(), scratch);
         return found.isIntact(size) && header.moveTo(found.position(), size) && header.nextPosition() == size;
     }

@@ -5,6 +5,7 @@ import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.log.producer.ProducerMemory;
 import io.moldau.log.producer.ProducerStates;
 import io.moldau.log.segment.BatchHeader;
+import io.moldau.log.segment.FilePayload;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.storage.CorruptLogException;
@@ -332,6 +333,13 @@ public final class LogLoader {
             end = header.lastOffset() + 1;
             position = header.nextPosition();
         }
+        if (known.gapsAreLosses()
+                && end != known.soundUpTo()
+                && position == last.sizeInBytes()
+                && endsWithKnownBatch(last)) {
+            // Readers find the corruption, and have it repaired.
+            return known.soundUpTo();
+        }
         if (known.gapsAreLosses() && end > known.soundUpTo() && position == last.sizeInBytes()) {
             throw new CorruptLogException("'" + last.path() + "' ends with offset " + (end - 1)
                     + ", but the log ended at "
@@ -340,6 +348,24 @@ public final class LogLoader {
                     + " to another partition. " + REMEDY);
         }
         return position == last.sizeInBytes() ? end : -1;
+    }
+
+    /// Whether the last batch is the one that the log was closed with, but with a corrupt base offset or count.
+    private boolean endsWithKnownBatch(LogSegment last) throws IOException {
+        var digest = known.digest();
+        var header = last.headers(scratch);
+        if (digest == null
+                || digest.activeBaseOffset() != last.baseOffset()
+                || digest.lastBatchPosition() < 0
+                || known.logStartOffset() >= known.soundUpTo()
+                || !header.moveTo(digest.lastBatchPosition(), last.sizeInBytes())) {
+            return false;
+        }
+        long baseOffset = known.soundUpTo() - (header.lastOffset() - header.baseOffset() + 1);
+        return header.nextPosition() == last.sizeInBytes()
+                && header.crc() == digest.lastBatchCrc()
+                && (Long.bitCount(header.baseOffset() ^ baseOffset) == 1
+                        || !FilePayload.isCrcValid(last.file()::read, header.position(), header.sizeInBytes()));
     }
 
     /// Records before the log start may be torn or corrupt, which must not cost those after it.

@@ -2,6 +2,7 @@ package io.moldau.log.recovery;
 
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.storage.CorruptLogException;
+import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -65,6 +66,15 @@ final class MissingFilesCheck {
                 && segments.getLast().endOffsetIfWhole(scratch) == known.soundUpTo();
     }
 
+    /// A flipped bit in its header does not make it another batch.
+    private boolean hasLastBatch(LogSegment active, LogDigest digest) throws IOException {
+        int position = digest.lastBatchPosition();
+        return active.crcAt(position, scratch) == digest.lastBatchCrc()
+                || (CorruptBatch.reconstructLastFlushed(active.file(), position, active.sizeInBytes())
+                                instanceof RecordBatch batch
+                        && Integer.bitCount((int) batch.crc() ^ digest.lastBatchCrc()) <= 1);
+    }
+
     /// The segments are those that were there when the log was last written down, whatever came
     /// behind them.
     private void refuseOtherSegments() throws IOException {
@@ -96,7 +106,7 @@ final class MissingFilesCheck {
         // Earlier releases counted a deleted batch as flushed, although it may never have reached the disk.
         if (digest.lastBatchPosition() >= 0
                 && known.logStartOffset() < known.soundUpTo()
-                && active.get().crcAt(digest.lastBatchPosition(), scratch) != digest.lastBatchCrc()) {
+                && !hasLastBatch(active.get(), digest)) {
             throw new CorruptLogException("'" + active.get().path() + "' does not have the batch at byte "
                     + digest.lastBatchPosition() + " that ended the log at offset " + known.soundUpTo()
                     + ": it is corrupt, or belongs to another partition. " + LogLoader.REMEDY);

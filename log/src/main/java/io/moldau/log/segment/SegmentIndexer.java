@@ -191,7 +191,8 @@ final class SegmentIndexer {
         }
         if (!rebuild && indexes.times.count() > 0) {
             rebuild = fitOf(new SparseIndex.Entry(indexes.times.lastKey(), indexes.times.lastValue()), scratch)
-                    == Fit.OTHER;
+                            == Fit.OTHER
+                    && !isLastTimeEntryInOffsetIndex(scratch);
         }
         // A torn write or a failed fsync leaves zeros, which pass for a first entry. After a failed fsync they appear
         // only once the page cache is gone, so possibly in a segment that needs no recovery.
@@ -200,7 +201,9 @@ final class SegmentIndexer {
         }
         if (!rebuild && indexes.offsets.beginsWithZeros()) {
             var header = segment.headers(scratch);
-            rebuild = header.moveTo(0, segment.sizeInBytes()) && header.lastOffset() != baseOffset;
+            rebuild = header.moveTo(0, segment.sizeInBytes())
+                    && header.lastOffset() != baseOffset
+                    && !mayHaveMovedFromStart(header);
         }
         if (!rebuild && indexes.offsets.count() == 0 && segment.sizeInBytes() > REBUILD_ABOVE) {
             // Right, and slow for as long as the segment lives.
@@ -214,6 +217,23 @@ final class SegmentIndexer {
             indexes.write();
         }
         return rebuild;
+    }
+
+    /// If both indexes agree, the batch's offset is wrong, and a rebuild would destroy the evidence.
+    private boolean isLastTimeEntryInOffsetIndex(ByteBuffer scratch) throws IOException {
+        var entry = indexes.offsets.floorEntry(indexes.times.lastValue());
+        var header = segment.headers(scratch);
+        return entry != null
+                && entry.key() == indexes.times.lastValue()
+                && header.moveTo(entry.value(), segment.sizeInBytes())
+                && header.maxTimestamp() == indexes.times.lastKey();
+    }
+
+    /// A first batch of one record before a gap has an entry of zeros too, and the batch after the gap has the next.
+    private boolean mayHaveMovedFromStart(BatchHeader first) {
+        return indexes.offsets.count() > 1
+                && first.lastOffset() == first.baseOffset()
+                && Long.bitCount(first.baseOffset() ^ baseOffset) == 1;
     }
 
     private static boolean isWithin(BatchHeader header, long offset) {
@@ -352,7 +372,8 @@ final class SegmentIndexer {
         nextOffset = baseOffset;
         while (header.moveTo(position, end)) {
             lastBatchPosition = position;
-            nextOffset = header.lastOffset() + 1;
+            // A lowered base offset must not pass for a gap, for which the next append would index it.
+            nextOffset = Math.max(nextOffset, header.baseOffset()) + (header.lastOffset() - header.baseOffset()) + 1;
             if (header.maxTimestamp() > maxTimestamp) {
                 maxTimestamp = header.maxTimestamp();
                 offsetOfMaxTimestamp = header.lastOffset();

@@ -69,7 +69,7 @@ class FlippedOffsetTest {
     private static void flipAndRepair(long[] offsets, int batch, int bit, boolean replicated, int msApart)
             throws IOException {
         var corrupt = DamagedLog.withOffsets(Duration.ofMillis(msApart), offsets);
-        corrupt.restart().open();
+        corrupt.restart();
         corrupt.flipInBatch(batch, Long.BYTES - 1, bit);
         assertThat(corrupt.refused()).contains(offsets[batch]);
         SoundRecords replica = (_, offset, upTo) -> {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a log without another copy can restore, and what it can prove to be lost.
@@ -29,16 +30,55 @@ class SingleReplicaTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 5, 8, 10})
-    void everyBitBeforeTheChecksumIsRestored(int batch) throws IOException {
+    @CsvSource({
+        "0, false, false",
+        "5, false, false",
+        "8, false, false",
+        "10, false, false",
+        "0, true, false",
+        "5, true, false",
+        "10, true, false",
+        "10, true, true"
+    })
+    void everyBitBeforeTheChecksumIsRestored(int batch, boolean beforeTheStart, boolean rolled) throws IOException {
         for (int bit = 0; bit < 8 * RecordBatch.CRC_OFFSET; bit++) {
             var corrupt = DamagedLog.withOffsets(LongStream.rangeClosed(0, 10).toArray());
+            if (rolled) {
+                corrupt.log().roll();
+            }
+            if (beforeTheStart) {
+                corrupt.restart();
+            }
             corrupt.flipInBatch(batch, bit / 8, bit % 8);
 
             assertThat(repair(corrupt)).as("bit %d", bit).isEmpty();
 
             corrupt.restart();
             assertThat(corrupt.refused()).as("bit %d", bit).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "true, false", "false, true", "true, true"})
+    void noBitInTheLastHeaderOfASegmentCostsTheOtherBatches(boolean rolled, boolean killed) throws IOException {
+        for (int bit = 0; bit < 8 * RecordBatch.HEADER_SIZE; bit++) {
+            var corrupt = DamagedLog.withOffsets(0, 1, 2);
+            if (rolled) {
+                corrupt.log().roll();
+            }
+            corrupt.restart();
+            if (killed) {
+                corrupt.append(1);
+                corrupt.fixture.dirs().abandon();
+                corrupt.fixture.reopen();
+            }
+            corrupt.flipInBatch(2, bit / 8, bit % 8);
+
+            corrupt.log().open();
+
+            assertThat(corrupt.log().logEndOffset()).as("bit %d", bit).isEqualTo(killed ? 4 : 3);
+            corrupt.append(1);
+            assertThat(corrupt.refused()).as("bit %d", bit).containsExactly(2L);
         }
     }
 
