@@ -1,0 +1,101 @@
+package io.moldau.log.scrub;
+
+import io.moldau.log.scrub.SegmentProbe.Header;
+import io.moldau.wire.record.RecordBatch;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the first intact batch after a corrupt one. Null stands for the end of the segment.
+///
+/// @param first the corrupt batch
+/// @param expectedOffset where the intact batches before it end
+record ResumeSearch(SegmentProbe probe, SegmentCheck.Bounds bounds, Header first, long expectedOffset) {
+
+    @Nullable
+    Header afterBatch() throws IOException {
+        return after(sizeByChecksum(), true);
+    }
+
+    /// For two batches of which either has a wrong offset.
+    @Nullable
+    Header afterPair(Header second) throws IOException {
+        return after(second.nextPosition() - first.position, false);
+    }
+
+    private @Nullable Header after(int size, boolean lengthInDoubt) throws IOException {
+        int from = first.position;
+        if (from + size == bounds.size()) {
+            return null;
+        }
+        var found = intactAt(from + (long) size);
+        if (found == null && lengthInDoubt) {
+            found = afterFlippedLength(from, size - RecordBatch.LOG_OVERHEAD);
+        }
+        var entry = probe.entryAfter(from);
+        if (found == null && first.plausible) {
+            found = afterCorruptBatches(from + size, entry == null ? bounds.size() : entry.position());
+        }
+        while (found == null && entry != null) {
+            found = intactAt(entry.position());
+            entry = probe.entryAfter(entry.position());
+        }
+        return found;
+    }
+
+    /// A length with a raised bit can end where a later batch begins, and so hide intact ones.
+    private int sizeByChecksum() throws IOException {
+        var shorter = new Header();
+        int length = first.size - RecordBatch.LOG_OVERHEAD;
+        for (int bits = length; first.plausible && probe.readError() == null && bits != 0; bits &= bits - 1) {
+            int size = first.size - Integer.lowestOneBit(bits);
+            if (size >= RecordBatch.HEADER_SIZE && intactAt((long) first.position + size) != null) {
+                shorter.position = first.position;
+                shorter.size = size;
+                if (probe.checksum(shorter) == first.crc) {
+                    return size;
+                }
+            }
+        }
+        return first.size;
+    }
+
+    /// The nearest batch that follows if one bit of the length is wrong. Where sizes are equal, several can fit.
+    private @Nullable Header afterFlippedLength(int position, int length) throws IOException {
+        Header nearest = null;
+        for (int bit = 0; bit < Integer.SIZE; bit++) {
+            var found = intactAt((long) position + RecordBatch.LOG_OVERHEAD + (length ^ (1 << bit)));
+            if (found != null && (nearest == null || found.position < nearest.position)) {
+                nearest = found;
+            }
+        }
+        return nearest;
+    }
+
+    /// Follows the lengths of corrupt batches to the first intact one before `end`.
+    private @Nullable Header afterCorruptBatches(int position, int end) throws IOException {
+        var corrupt = new Header();
+        probe.read(corrupt, position);
+        while (corrupt.plausible && corrupt.nextPosition() < end) {
+            var found = intactAt(corrupt.nextPosition());
+            if (found != null) {
+                return found;
+            }
+            probe.read(corrupt, corrupt.nextPosition());
+        }
+        return null;
+    }
+
+    private @Nullable Header intactAt(long position) throws IOException {
+        if (position <= first.position || position >= bounds.size()) {
+            return null;
+        }
+        var found = new Header();
+        probe.read(found, (int) position);
+        return found.plausible
+                        && found.baseOffset >= expectedOffset
+                        && found.nextOffset() <= bounds.endOffset()
+                        && probe.checksum(found) == found.crc
+                ? found
+                : null;
+    }
+}
