@@ -11,6 +11,10 @@ import org.jspecify.annotations.Nullable;
 /// @param expectedOffset where the intact batches before it end
 record ResumeSearch(SegmentProbe probe, SegmentCheck.Bounds bounds, Header first, long expectedOffset) {
 
+    // These bound the search by bytes, also among values that look like batches.
+    private static final int MAX_SEARCH_BYTES = 2 << 20;
+    private static final int MAX_CANDIDATES = 64;
+
     @Nullable
     Header afterBatch() throws IOException {
         return after(sizeByChecksum(), true);
@@ -35,11 +39,42 @@ record ResumeSearch(SegmentProbe probe, SegmentCheck.Bounds bounds, Header first
         if (found == null && first.plausible) {
             found = afterCorruptBatches(from + size, entry == null ? bounds.size() : entry.position());
         }
+        boolean mayHaveMissedSome = lengthInDoubt && (found == null || found.position != from + size);
         while (found == null && entry != null) {
             found = intactAt(entry.position());
             entry = probe.entryAfter(entry.position());
         }
-        return found;
+        return mayHaveMissedSome && probe.readError() == null ? firstLeadingTo(found) : found;
+    }
+
+    /// Tries every byte. A record's value can hold a batch, so only intact ones that lead exactly to the known one
+    /// count.
+    private @Nullable Header firstLeadingTo(@Nullable Header known) throws IOException {
+        int end = known == null ? bounds.size() : known.position;
+        long endOffset = known == null ? bounds.endOffset() : known.baseOffset;
+        var candidate = new Header();
+        int left = MAX_CANDIDATES;
+        int start = Math.max(first.position + RecordBatch.HEADER_SIZE, end - MAX_SEARCH_BYTES);
+        for (int at = start; at < end && left > 0 && probe.readError() == null; at++) {
+            probe.read(candidate, at);
+            if (candidate.plausible && candidate.baseOffset > expectedOffset && candidate.baseOffset < endOffset) {
+                left--;
+                if (leadsTo(at, end, endOffset)) {
+                    return candidate;
+                }
+            }
+        }
+        return known;
+    }
+
+    /// Without a gap, since a corrupt range can end inside a base offset.
+    private boolean leadsTo(int position, int end, long endOffset) throws IOException {
+        Header batch = intactAt(position);
+        while (batch != null && batch.nextPosition() < end) {
+            Header next = intactAt(batch.nextPosition());
+            batch = next != null && next.baseOffset == batch.nextOffset() ? next : null;
+        }
+        return batch != null && batch.nextPosition() == end && batch.nextOffset() == endOffset;
     }
 
     /// A length with a raised bit can end where a later batch begins, and so hide intact ones.

@@ -8,6 +8,8 @@ import io.moldau.log.segment.SegmentFiles;
 import io.moldau.testing.StagesFaults;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -135,6 +137,22 @@ class SingleReplicaTest {
         }
 
         assertThat(isProvenLost(corrupt)).isTrue();
+    }
+
+    /// The zeros begin in that batch's records, and end in those of the next but one.
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4, 5, 13, 15})
+    void zerosCostOnlyTheBatchesThatTheyTouch(int batch) throws IOException {
+        var corrupt = DamagedLog.withOffsets(LongStream.range(0, 20).toArray());
+        Path file = SegmentFiles.path(DamagedLog.PARTITION, 0, SegmentFiles.LOG);
+        byte[] bytes = corrupt.storage.readAll(file);
+        int from = batch * bytes.length / 20 + RecordBatch.HEADER_SIZE;
+        Arrays.fill(bytes, from, from + 2 * bytes.length / 20, (byte) 0);
+        corrupt.storage.overwrite(file, bytes);
+
+        assertThat(isProvenLost(corrupt)).isTrue();
+
+        assertThat(corrupt.refused()).containsExactly((long) batch, batch + 1L, batch + 2L);
     }
 
     @Test
