@@ -36,11 +36,12 @@ final class CorruptHeader {
             // A whole file with other offsets may be another segment's.
             batch.setBaseOffset(onlyOffsetThatFits(batch, range));
         } else if (hasEpochOutOfOrder(batch, range, epochs)) {
-            header.putInt(RecordBatch.PARTITION_LEADER_EPOCH_OFFSET, epochs.epochForOffset(batch.baseOffset()));
+            header.putInt(RecordBatch.PARTITION_LEADER_EPOCH_OFFSET, epochs.epochForOffset(batch.lastOffset()));
         } else if (!contradictsIndex(segment, batch, range)) {
             return null;
         }
-        int epoch = epochs.epochForOffset(batch.baseOffset());
+        // By the last offset, since the history begins at the log start, which can lie within the batch.
+        int epoch = epochs.epochForOffset(batch.lastOffset());
         return batch.magic() == RecordBatch.MAGIC_V2
                         && fits(batch, batch.baseOffset(), range)
                         && epoch >= 0
@@ -90,7 +91,7 @@ final class CorruptHeader {
     /// An epoch between those of its neighbors could be right, and the history or the offset wrong.
     private static boolean hasEpochOutOfOrder(RecordBatch batch, Damage range, LeaderEpochHistory epochs) {
         int previous = epochs.epochForOffset(range.fromOffset() - 1);
-        int lowest = Math.max(0, previous >= 0 ? previous : epochs.epochForOffset(range.fromOffset()));
+        int lowest = Math.max(0, previous >= 0 ? previous : epochs.epochForOffset(batch.lastOffset()));
         return batch.partitionLeaderEpoch() < lowest
                 || batch.partitionLeaderEpoch() > epochs.epochForOffset(range.toOffset());
     }

@@ -85,6 +85,19 @@ class SingleReplicaTest {
     }
 
     @Test
+    void theBatchThatHoldsTheLogStartIsRestored() throws IOException {
+        var corrupt = DamagedLog.withOffsets(0);
+        corrupt.append(5);
+        corrupt.append(1);
+        corrupt.log().advanceLogStartOffset(3);
+        corrupt.flipInBatch(1, RecordBatch.MAGIC_OFFSET, 0);
+
+        assertThat(repair(corrupt)).isEmpty();
+
+        assertThat(LogFixture.bytes(corrupt.log(), 3, 6)).isEqualTo(corrupt.written.get(1L));
+    }
+
+    @Test
     void aFlippedIndexEntryThatFitsIntoTheGapCostsNoBatch() throws IOException {
         var corrupt = DamagedLog.withOffsets(0, 4, 9);
         corrupt.restart();
