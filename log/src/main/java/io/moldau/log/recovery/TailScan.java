@@ -1,5 +1,6 @@
 package io.moldau.log.recovery;
 
+import io.moldau.log.segment.BatchHeader;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
@@ -69,7 +70,14 @@ final class TailScan {
         int wrongByte = Long.numberOfLeadingZeros(wrongBits) / Byte.SIZE;
         return next.moveTo(position + batch.sizeInBytes(), segment.sizeInBytes())
                 && next.baseOffset() == expected + batch.lastOffsetDelta() + 1
+                && !isBeforeGap(next, segment.sizeInBytes())
                 && !TornWrite.mayExplain(segment.file(), position, batch.sizeInBytes(), wrongByte);
+    }
+
+    /// Such a batch proves nothing, since its own offset may have been lowered. Moves the header.
+    private static boolean isBeforeGap(BatchHeader header, int size) throws IOException {
+        long end = header.lastOffset() + 1;
+        return header.moveTo(header.nextPosition(), size) && header.baseOffset() > end;
     }
 
     /// No checksum covers the epoch either. One that the next two batches do not reach must stay out of the history,

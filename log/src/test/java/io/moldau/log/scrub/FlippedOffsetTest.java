@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.LongStream;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -44,6 +45,17 @@ class FlippedOffsetTest {
             }
         }
         all.assertAll();
+    }
+
+    @Test
+    void recoveryDoesNotMoveABatchBecauseItsSuccessorWasLowered() throws IOException {
+        var corrupt = DamagedLog.withOffsets(0, 1, 2, 3, 6, 7, 8);
+        corrupt.fixture.dirs().abandon();
+        corrupt.flipInBatch(5, Long.BYTES - 1, 1);
+
+        corrupt.fixture.reopen().open();
+
+        assertThat(corrupt.refused()).containsExactly(6L, 7L);
     }
 
     /// Into a gap, to the start of one, and beyond the segment.
