@@ -20,8 +20,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// A group never gets the offsets of a gap again, nor a batch that its consumer rejects for the checksum. So batches
 /// from a file are checked as they are loaded. In doubt the log verifies them: it ends the read before corrupt ones,
-/// and
-/// has them repaired. The tail cache and the tier have verified theirs.
+/// and has them repaired. The tail cache and the tier have verified theirs.
 ///
 /// @param mayBlock false on an event loop
 public record ShareReader(

@@ -62,8 +62,7 @@ final class CorruptHeader {
     }
 
     /// The base offset by the offset index, if it differs in one bit. Where the batch's own fits too, the entry could
-    /// be
-    /// what is corrupt, so the time index must agree.
+    /// be what is corrupt, so the time index must agree.
     private static @Nullable Long indexedOffset(LogSegment segment, RecordBatch batch, Damage range)
             throws IOException {
         var entry = segment.entries().at(range.fromPosition());

@@ -47,8 +47,7 @@ record ResumeSearch(SegmentProbe probe, SegmentCheck.Bounds bounds, Header first
         return mayHaveMissedSome && probe.readError() == null ? firstLeadingTo(found) : found;
     }
 
-    /// Tries every byte. A record's value can hold a batch, so only intact ones that lead exactly to the known one
-    /// count.
+    /// Tries every byte. A value can hold a batch, so only intact ones that lead exactly to the known one count.
     private @Nullable Header firstLeadingTo(@Nullable Header known) throws IOException {
         int end = known == null ? bounds.size() : known.position;
         long endOffset = known == null ? bounds.endOffset() : known.baseOffset;

@@ -43,8 +43,7 @@ public final class FilePayload implements BatchPayload {
         return new RecordBatch().wrapHeader(header.flip(), 0);
     }
 
-    /// Whether the checksum in the header at that position matches a batch of that size, whatever its length field
-    /// says.
+    /// Whether the checksum in the header there matches a batch of that size, whatever its length field says.
     public static boolean isCrcValid(Source source, long batchPosition, int batchSize) throws IOException {
         RecordBatch batch = header(source, batchPosition);
         try {

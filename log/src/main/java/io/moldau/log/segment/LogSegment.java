@@ -476,8 +476,7 @@ public final class LogSegment {
     }
 
     /// As [#positionOf], but -1 unless that batch adjoins the previous one. A corrupt base offset looks like a gap,
-    /// which
-    /// a reader would skip for good.
+    /// which a reader would skip for good.
     public int positionUnlessAfterGap(long offset, int end, BatchHeader header) throws IOException {
         long expected = baseOffset;
         int from = indexedPositionAtOrBefore(offset - 1, end, header);
