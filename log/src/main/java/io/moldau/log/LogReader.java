@@ -90,9 +90,9 @@ final class LogReader {
         }
     }
 
-    boolean confirmsFirstOffset(LogSlice slice, long offset) throws IOException {
-        return slice.beginsWithConfirmed(
-                offset, content.state(), environment.scratch().get());
+    boolean continuesAt(LogSlice slice, int bytes, long offset) throws IOException {
+        return slice.continuesAt(
+                bytes, offset, content.state(), environment.scratch().get());
     }
 
     private boolean isSuspicious(long offset) {

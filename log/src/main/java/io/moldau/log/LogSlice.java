@@ -119,21 +119,18 @@ public final class LogSlice implements FileRecords {
         return next;
     }
 
-    /// Whether the first batch holds the offset, and ends where the next batch begins or the segment ends.
-    boolean beginsWithConfirmed(long offset, LogState log, ByteBuffer scratch) throws IOException {
-        int index = log.floor(offset);
+    /// See [PartitionLog#continuesAt].
+    boolean continuesAt(int bytes, long offset, LogState log, ByteBuffer scratch) throws IOException {
+        int index = log.floor(offset - 1);
         if (segment == null || index < 0 || !isOf(log.segments()[index])) {
             return false;
         }
-        int size = log.sizeOf(index);
-        var header = segment.headers(scratch.clear().slice(0, RecordBatch.HEADER_SIZE));
-        if (!header.moveTo((int) position, size) || header.baseOffset() > offset) {
-            return false;
+        int next = (int) position + bytes;
+        if (next == log.sizeOf(index)) {
+            return offset == log.endOf(index);
         }
-        long next = header.lastOffset() + 1;
-        return header.nextPosition() == size
-                ? next == log.endOf(index)
-                : header.moveTo(header.nextPosition(), size) && header.baseOffset() == next;
+        return segment.file().read(scratch.clear().limit(Long.BYTES), next) == Long.BYTES
+                && scratch.getLong(0) == offset;
     }
 
     boolean isOf(LogSegment other) {

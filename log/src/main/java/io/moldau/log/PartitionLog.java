@@ -398,14 +398,10 @@ public final class PartitionLog implements ScrubbedLog {
         return reader.read(offset, maxBytes, upToOffset, atLeastOneBatch, false, true);
     }
 
-    /// Whether the next header confirms the base offset of a slice's first batch, which no checksum covers. If not,
-    /// only [#readVerified] can: in a compacted log, a batch with a wrong offset can adjoin the next one.
-    ///
-    /// @param offset from which the slice was read
-    public boolean confirmsFirstOffset(LogSlice slice, long offset) throws IOException {
-        // Not mayHaveGaps(), which can wait for an fsync of the journal.
-        boolean compacted = config().compact() || offset < cleanedUpTo();
-        return !compacted && reader.confirmsFirstOffset(slice, offset);
+    /// Whether the log continues at that offset after so many bytes of a slice. That confirms the base offset of the
+    /// batch that ends there, which no checksum covers.
+    public boolean continuesAt(LogSlice slice, int bytes, long offset) throws IOException {
+        return reader.continuesAt(slice, bytes, offset);
     }
 
     /// How far the batches show that a leader epoch reached; less than `end` if a gap lies before that ([EpochEnds]).

@@ -38,6 +38,7 @@ public final class FetchedRecords {
     private final List<BufferRecords> parts;
     private final FetchedBatches batches;
     private final Density density;
+    private final int batchBytes;
 
     private final @Nullable LogSlice inFile;
     private final boolean firstIsImplausible;
@@ -47,12 +48,14 @@ public final class FetchedRecords {
             @Nullable LogSlice inFile,
             FetchedBatches batches,
             Density density,
+            int batchBytes,
             boolean firstIsImplausible) {
         this.inFile = inFile;
         this.firstIsImplausible = firstIsImplausible;
         this.parts = parts;
         this.batches = batches;
         this.density = density;
+        this.batchBytes = batchBytes;
     }
 
     /// @param records in memory; their references pass on. A read may end inside a batch, which is left out
@@ -67,6 +70,7 @@ public final class FetchedRecords {
         };
         long offsets = 0;
         int largest = 0;
+        int bytes = 0;
         var scan = new AbortedScan(aborted);
         var found = new ArrayList<FetchedBatches.Batch>();
         boolean firstIsImplausible = false;
@@ -86,6 +90,7 @@ public final class FetchedRecords {
                 found.add(new FetchedBatches.Batch(batch.baseOffset(), batch.lastOffset(), scan.hides(batch)));
                 offsets += batch.lastOffset() - batch.baseOffset() + 1;
                 largest = Math.max(largest, batch.sizeInBytes());
+                bytes += batch.sizeInBytes();
             }
         }
         return new FetchedRecords(
@@ -93,6 +98,7 @@ public final class FetchedRecords {
                 null,
                 new FetchedBatches(found),
                 new Density(Math.ceilDiv(records.sizeInBytes(), Math.max(1, offsets)), largest),
+                bytes,
                 firstIsImplausible);
     }
 
@@ -107,6 +113,7 @@ public final class FetchedRecords {
                 slice,
                 new FetchedBatches(List.of(new FetchedBatches.Batch(batch.baseOffset(), batch.lastOffset(), hidden))),
                 new Density(Math.ceilDiv(slice.sizeInBytes(), batch.lastOffsetDelta() + 1L), slice.sizeInBytes()),
+                slice.sizeInBytes(),
                 !batch.hasPlausibleCount());
     }
 
@@ -190,6 +197,11 @@ public final class FetchedRecords {
     /// Whether the read ended inside its first batch.
     public boolean isEmpty() {
         return batches.batches().isEmpty();
+    }
+
+    /// The size of the [#batches], without what was read after them.
+    int batchBytes() {
+        return batchBytes;
     }
 
     Density density() {

@@ -50,6 +50,10 @@ public record ShareReader(
 
     /// @throws MalformedMessageException if the batches cannot be parsed although the log has verified them
     public Result read(long offset, int maxBytes, boolean atLeastOne) throws IOException {
+        if (offset < partition.log().cleanedUpTo()) {
+            // Gaps are likely, so a first attempt would be wasted.
+            return readVerified(offset, maxBytes, atLeastOne);
+        }
         PartitionRead located = locate(offset, maxBytes, atLeastOne, ReadMode.PLAIN);
         if (!(located instanceof PartitionRead.Data data
                 && data.records() instanceof LogSlice slice
@@ -58,8 +62,7 @@ public record ShareReader(
         }
         try {
             if ((mayBlock || slice.sizeInBytes() <= READ_BYTES)
-                    && partition.log().confirmsFirstOffset(slice, offset)
-                    && loadIfIntact(slice.retain(), data.aborted()) instanceof Loaded intact) {
+                    && loadIfIntact(slice, data.aborted()) instanceof Loaded intact) {
                 return intact;
             }
         } catch (IOException | MalformedMessageException e) {
@@ -67,6 +70,10 @@ public record ShareReader(
         } finally {
             slice.release();
         }
+        return readVerified(offset, maxBytes, atLeastOne);
+    }
+
+    private Result readVerified(long offset, int maxBytes, boolean atLeastOne) throws IOException {
         return mayBlock ? load(locate(offset, maxBytes, atLeastOne, ReadMode.VERIFIED)) : NoRecords.WOULD_BLOCK;
     }
 
@@ -76,11 +83,19 @@ public record ShareReader(
 
     private @Nullable Loaded loadIfIntact(LogSlice slice, @Nullable List<AbortedTransaction> aborted)
             throws IOException {
-        Loaded loaded = load(slice, aborted);
+        Loaded loaded = load(slice.retain(), aborted);
         boolean intact = false;
         try {
-            intact = loaded.records().batches().areContiguous()
-                    && loaded.records().hasValidChecksums();
+            // The read itself has compared the first batch with its predecessor.
+            FetchedRecords records = loaded.records();
+            intact = records.batches().areContiguous()
+                    && partition
+                            .log()
+                            .continuesAt(
+                                    slice,
+                                    records.batchBytes(),
+                                    records.batches().last() + 1)
+                    && records.hasValidChecksums();
             return intact ? loaded : null;
         } finally {
             if (!intact) {

@@ -19,6 +19,9 @@ public final class ReadGuard {
     /// Of a log that is damaged in more places the rest is found by every reader anew.
     private static final int MOST_DAMAGES = 1_000;
 
+    /// Covers the way from an index entry and the next header, so that a small read does not fill the whole buffer.
+    private static final int READ_AHEAD_BYTES = 12 << 10;
+
     /// What a reader may have.
     ///
     /// @param start where the batch begins that holds the offset, -1 if that one is damaged
@@ -42,7 +45,8 @@ public final class ReadGuard {
             LogSegment segment, SegmentCheck.Bounds bounds, long offset, int wantedBytes, ByteBuffer buffer)
             throws IOException {
         refuse(segment, offset);
-        var check = new SegmentCheck(segment, bounds, buffer);
+        int readBytes = (int) Math.min(buffer.capacity(), Math.max(wantedBytes, 0L) + READ_AHEAD_BYTES);
+        var check = new SegmentCheck(segment, bounds, buffer.clear().slice(0, readBytes));
         if (awaitsRepair(segment)) {
             // A first read error is left to the caller, who finds out whether the whole disk has failed.
             check.treatingReadErrorsAsCorruption();

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
-import io.moldau.log.LogConfig;
 import io.moldau.log.LogFixture;
 import io.moldau.log.ReadOutcome;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.MockTime;
 import io.moldau.testing.Seeds;
 import io.moldau.testing.StagesFaults;
+import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
@@ -123,19 +123,12 @@ class DamagedReadTest {
     }
 
     @Test
-    void aBatchThatDoesNotAdjoinItsSuccessorIsNotConfirmed() throws IOException {
-        var damaged = DamagedLog.withOffsets(0, 1, 2, 3, 4);
-        damaged.fixture.config(LogConfig.DEFAULTS);
-        assertThat(confirmedBatch(damaged, 2)).isNotNull();
+    void aRecentBatchThatMovedToTheStartOfItsGapIsNotConfirmed() throws IOException {
+        var damaged = DamagedLog.withOffsets(0, 1, 3, 4);
 
-        damaged.flipInBatch(3, 7, 0);
+        damaged.flipInBatch(2, 7, 0);
 
         assertThat(confirmedBatch(damaged, 2)).isNull();
-    }
-
-    @Test
-    void noBatchOfACompactedLogIsConfirmed() throws IOException {
-        assertThat(confirmedBatch(DamagedLog.withOffsets(0, 1, 2), 1)).isNull();
     }
 
     /// The first batch, one without an index entry, and one with.
@@ -155,7 +148,8 @@ class DamagedReadTest {
         try {
             var bytes = ByteBuffer.allocate(slice.sizeInBytes());
             slice.read(bytes);
-            return damaged.log().confirmsFirstOffset(slice, offset) ? bytes.flip() : null;
+            long next = RecordBatch.at(bytes.flip()).nextOffset();
+            return damaged.log().continuesAt(slice, slice.sizeInBytes(), next) ? bytes : null;
         } finally {
             slice.release();
         }
