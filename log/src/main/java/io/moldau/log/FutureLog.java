@@ -314,6 +314,18 @@ public final class FutureLog {
     /// Copies the whole batches that the buffer can hold, but at least one.
     private int copyBatches(Part part, int end, ByteBuffer scratch) throws IOException {
         verify(part, scratch.capacity());
+        try {
+            return copyVerified(part, end, scratch);
+        } catch (CorruptLogException e) {
+            if (part.nextOffset < log.view().localLogStartOffset()) {
+                log.reportCorruptSegment(
+                        Damage.ofDeletedRecords(part.source.baseOffset(), String.valueOf(e.getMessage())));
+            }
+            throw e;
+        }
+    }
+
+    private int copyVerified(Part part, int end, ByteBuffer scratch) throws IOException {
         int from = part.copied;
         var buffer = read(part.source, from, end, scratch);
         int whole = wholeBatches(part, buffer, end);

@@ -7,6 +7,7 @@ import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
 import io.moldau.log.recovery.OffsetFile;
 import io.moldau.log.recovery.PartitionMetadataFile;
+import io.moldau.log.scrub.Damage;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.space.DirectorySpace;
@@ -173,7 +174,7 @@ final class LogHome {
         if (e instanceof DiskException disk) {
             long segment = SegmentFiles.repairedWithSegment(disk.file());
             if (segment >= 0 && isBadSector(disk)) {
-                log.reportReadError(segment, disk);
+                log.reportCorruptSegment(Damage.ofReadError(segment, disk));
                 return new ApiException(Errors.KAFKA_STORAGE_ERROR, String.valueOf(e.getMessage()), e);
             }
         }

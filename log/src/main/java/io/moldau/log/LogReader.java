@@ -7,7 +7,6 @@ import io.moldau.log.scrub.ReadGuard;
 import io.moldau.log.scrub.SegmentCheck;
 import io.moldau.log.segment.CheckedRegions;
 import io.moldau.log.segment.LogSegment;
-import io.moldau.log.storage.DiskException;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
@@ -465,7 +464,8 @@ final class LogReader {
                         damage.what());
             } else {
                 LOG.warn(
-                        "A segment has a corrupt index or a read error, and is rewritten partition={} file={}",
+                        "A segment has a corrupt index, a corrupt deleted batch or a read error, and is rewritten"
+                                + " partition={} file={}",
                         home.topicPartition(),
                         damage.what());
             }
@@ -492,12 +492,12 @@ final class LogReader {
     }
 
     /// The next reader of that segment, or its repair, finds out which records are affected.
-    void reportReadError(long baseOffset, DiskException cause) {
+    void reportCorruptSegment(Damage damage) {
         content.lock();
         try {
             for (var segment : content.state().segments()) {
-                if (segment.baseOffset() == baseOffset) {
-                    noteDamage(segment, List.of(Damage.ofReadError(baseOffset, cause)));
+                if (segment.baseOffset() == damage.segment()) {
+                    noteDamage(segment, List.of(damage));
                 }
             }
         } finally {

@@ -19,7 +19,6 @@ import io.moldau.log.scrub.ScrubbedLog;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.space.DirectorySpace;
-import io.moldau.log.storage.DiskException;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -305,9 +304,9 @@ public final class PartitionLog implements ScrubbedLog {
         return home.readFailed(e);
     }
 
-    /// Has the segment with that base offset repaired.
-    void reportReadError(long segment, DiskException cause) {
-        reader.reportReadError(segment, cause);
+    /// Has the segment repaired.
+    void reportCorruptSegment(Damage damage) {
+        reader.reportCorruptSegment(damage);
     }
 
     /// How much room there is where the log lives.
@@ -447,6 +446,11 @@ public final class PartitionLog implements ScrubbedLog {
     @Override
     public void damaged(SegmentSet seen, LogSegment segment, List<Damage> found) {
         reader.damaged(seen.truncations(), segment, found);
+        if (config().compact() && !found.isEmpty() && found.getFirst().toOffset() <= seen.localLogStartOffset()) {
+            // Compaction reads deleted records too.
+            reportCorruptSegment(Damage.ofDeletedRecords(
+                    segment.baseOffset(), found.getFirst().what()));
+        }
     }
 
     /// That range is not corrupt as it was recorded. Readers verify it again.

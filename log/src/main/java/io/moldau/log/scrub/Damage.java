@@ -33,6 +33,11 @@ public record Damage(
         return ofIndex(segment, String.valueOf(cause.getMessage()));
     }
 
+    /// For a range below the log start. No reader needs it, and a rewrite of the segment drops it.
+    public static Damage ofDeletedRecords(long segment, String what) {
+        return ofIndex(segment, what);
+    }
+
     public Damage withHopeless(boolean isHopeless) {
         return new Damage(segment, fromPosition, toPosition, fromOffset, toOffset, what, isHopeless);
     }

@@ -21,6 +21,7 @@ import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.producer.ProducerStates;
 import io.moldau.log.recovery.SegmentGaps;
 import io.moldau.log.recovery.SkippedRangeFile;
+import io.moldau.log.scrub.SoundRecords;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.log.storage.StorageException;
 import io.moldau.testing.MockTime;
@@ -326,6 +327,25 @@ class LogDirMovesTest {
         assertThatThrownBy(() -> step(move)).isInstanceOf(ApiException.class).hasMessageContaining(file.toString());
 
         assertThat(machine.log().damages()).singleElement().matches(it -> it.holds(1));
+    }
+
+    @Test
+    void aCorruptBatchBelowTheLogStartFailsOnlyOneMove() throws Exception {
+        var machine = new Machine(1);
+        machine.append("one");
+        machine.append("two");
+        machine.log().setHighWatermark(2);
+        machine.log().advanceLogStartOffset(1);
+        machine.storage.flipBit(FIRST.resolve("topic-0/00000000000000000000.log"), 8 * 65);
+        assertThatThrownBy(() -> step(machine.begin(SECOND))).isInstanceOf(ApiException.class);
+        machine.dirs.moves().cancel(machine.log().topicPartition());
+
+        assertThat(machine.dirs.scrubber().mendNext(SoundRecords.NONE, CleaningPace.UNBOUNDED))
+                .isTrue();
+        machine.finish(machine.begin(SECOND));
+
+        assertThat(machine.log().logDir()).isEqualTo(SECOND);
+        assertThat(values(machine.log())).containsExactly("two");
     }
 
     @Test

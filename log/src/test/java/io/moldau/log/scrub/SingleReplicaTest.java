@@ -3,6 +3,7 @@ package io.moldau.log.scrub;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.log.LogFixture;
+import io.moldau.log.clean.CleanerConfig;
 import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.testing.StagesFaults;
@@ -95,6 +96,21 @@ class SingleReplicaTest {
         assertThat(repair(corrupt)).isEmpty();
 
         assertThat(LogFixture.bytes(corrupt.log(), 3, 6)).isEqualTo(corrupt.written.get(1L));
+    }
+
+    @Test
+    void compactionResumesAfterACorruptBatchIsDeleted() throws IOException {
+        var corrupt = DamagedLog.withOffsets(0, 1, 2, 3);
+        corrupt.log().setHighWatermark(4);
+        corrupt.log().roll();
+        corrupt.flipInBatch(1, RecordBatch.HEADER_SIZE, 0);
+        corrupt.log().advanceLogStartOffset(2);
+
+        assertThat(repair(corrupt)).isEmpty();
+
+        corrupt.fixture.dirs().cleaner().cleanNext(new CleanerConfig(1 << 16, 0.9, 1 << 15), CleaningPace.UNBOUNDED);
+        assertThat(corrupt.log().cleanedUpTo()).isEqualTo(4);
+        assertThat(LogFixture.bytes(corrupt.restart(), 3, 4)).isEqualTo(corrupt.written.get(3L));
     }
 
     @Test
