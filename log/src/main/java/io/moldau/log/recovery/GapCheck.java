@@ -76,7 +76,7 @@ final class GapCheck {
         if (!found.isIntact(size) && found.position() > 0) {
             return CorruptBatch.reconstruct(segment.file(), found.position(), size) instanceof RecordBatch last
                     && found.position() + last.sizeInBytes() == size
-                    && (last.nextOffset() == endOffset
+                    && (Long.bitCount(last.baseOffset() ^ (endOffset - 1 - last.lastOffsetDelta())) <= 1
                             || found.firstOffset() + last.lastOffsetDelta() + 1 == endOffset);
         }
         var header = new BatchHeader(segment.file(), scratch);

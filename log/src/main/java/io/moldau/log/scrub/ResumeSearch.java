@@ -1,6 +1,7 @@
 package io.moldau.log.scrub;
 
 import io.moldau.log.scrub.SegmentProbe.Header;
+import io.moldau.log.segment.LogSegment;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -41,10 +42,22 @@ record ResumeSearch(SegmentProbe probe, SegmentCheck.Bounds bounds, Header first
         }
         boolean mayHaveMissedSome = lengthInDoubt && (found == null || found.position != from + size);
         while (found == null && entry != null) {
-            found = intactAt(entry.position());
+            found = confirmedAt(entry);
             entry = probe.entryAfter(entry.position());
         }
         return mayHaveMissedSome && probe.readError() == null ? firstLeadingTo(found) : found;
+    }
+
+    /// Zeros that end inside a base offset lower it, and the range would then lack most of its offsets. Kafka's entries
+    /// can name a later batch.
+    private @Nullable Header confirmedAt(LogSegment.IndexEntry entry) throws IOException {
+        Header found = intactAt(entry.position());
+        if (found == null || found.nextOffset() == entry.lastOffset() + 1) {
+            return found;
+        }
+        var next = new Header();
+        probe.read(next, found.nextPosition());
+        return found.nextOffset() == (next.plausible ? next.baseOffset : bounds.endOffset()) ? found : null;
     }
 
     /// Tries every byte. A value can hold a batch, so only intact ones that lead exactly to the known one count.

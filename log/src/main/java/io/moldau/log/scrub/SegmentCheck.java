@@ -113,11 +113,11 @@ public final class SegmentCheck {
         if (wrong == null) {
             probe.read(behind, current.nextPosition());
             boolean overlap = behind.plausible && behind.baseOffset < current.nextOffset();
-            if (overlap && current.baseOffset > expectedOffset) {
+            // If this batch cannot fit before the next at any offset, the next is wrong.
+            if (overlap && behind.baseOffset > expectedOffset + current.lastOffsetDelta) {
                 // One of the two has a wrong offset. A lowered one would have left a gap after its batch.
                 // The index cannot confirm this batch: it may have been rebuilt with a raised offset.
-                boolean nextIsConfirmed = behind.baseOffset > expectedOffset + current.lastOffsetDelta
-                        && (behind.nextOffset() == offsetAfterNext() || isConfirmedByIndex(behind));
+                boolean nextIsConfirmed = behind.nextOffset() == offsetAfterNext() || isConfirmedByIndex(behind);
                 suspects = nextIsConfirmed ? 1 : 2;
                 wrong = "offset " + current.baseOffset + " does not fit between the previous and the next batch";
             } else if (hasMovedInGap()) {

@@ -81,6 +81,10 @@ class FlippedOffsetTest {
     private static void flipAndRepair(long[] offsets, int batch, int bit, boolean replicated, int msApart)
             throws IOException {
         var corrupt = DamagedLog.withOffsets(Duration.ofMillis(msApart), offsets);
+        if (replicated) {
+            // A start checks the end of a closed segment differently.
+            corrupt.log().roll();
+        }
         corrupt.restart();
         corrupt.flipInBatch(batch, Long.BYTES - 1, bit);
         assertThat(corrupt.refused()).contains(offsets[batch]);

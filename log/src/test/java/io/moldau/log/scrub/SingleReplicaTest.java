@@ -114,6 +114,18 @@ class SingleReplicaTest {
     }
 
     @Test
+    void zerosThatEndInABaseOffsetDoNotHideTheLoss() throws IOException {
+        var corrupt = DamagedLog.withOffsets(LongStream.range(0, 20).toArray());
+        Path file = SegmentFiles.path(DamagedLog.PARTITION, 0, SegmentFiles.LOG);
+        byte[] bytes = corrupt.storage.readAll(file);
+        // That batch has an index entry.
+        Arrays.fill(bytes, 0, 5 * bytes.length / 20 + Long.BYTES, (byte) 0);
+        corrupt.storage.overwrite(file, bytes);
+
+        assertThat(repair(corrupt)).singleElement().matches(it -> it.fromOffset() == 0 && it.toOffset() == 6);
+    }
+
+    @Test
     void aFlippedIndexEntryThatFitsIntoTheGapCostsNoBatch() throws IOException {
         var corrupt = DamagedLog.withOffsets(0, 4, 9);
         corrupt.restart();
