@@ -445,12 +445,12 @@ public final class PartitionLog implements ScrubbedLog {
 
     @Override
     public void damaged(SegmentSet seen, LogSegment segment, List<Damage> found) {
-        reader.damaged(seen.truncations(), segment, found);
-        if (config().compact() && !found.isEmpty() && found.getFirst().toOffset() <= seen.localLogStartOffset()) {
-            // Compaction reads deleted records too.
-            reportCorruptSegment(Damage.ofDeletedRecords(
-                    segment.baseOffset(), found.getFirst().what()));
-        }
+        // Only compaction reads deleted records too.
+        long start = config().compact() ? seen.localLogStartOffset() : -1;
+        List<Damage> ranges = found.stream()
+                .map(it -> it.toOffset() <= start ? Damage.ofDeletedRecords(it.segment(), it.what()) : it)
+                .toList();
+        reader.damaged(seen.truncations(), segment, ranges);
     }
 
     /// That range is not corrupt as it was recorded. Readers verify it again.

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -123,6 +124,18 @@ class SingleReplicaTest {
         corrupt.storage.overwrite(file, bytes);
 
         assertThat(repair(corrupt)).singleElement().matches(it -> it.fromOffset() == 0 && it.toOffset() == 6);
+    }
+
+    @Test
+    void whatAScrubSawBeforeATruncationDoesNotCount() {
+        var log = DamagedLog.withOffsets(0, 1, 2).log();
+        try (var seen = Objects.requireNonNull(log.pinSegments())) {
+            log.truncateTo(2);
+
+            log.damaged(seen, seen.segments().getFirst(), List.of(Damage.ofIndex(0, "truncated")));
+        }
+
+        assertThat(log.damages()).isEmpty();
     }
 
     @Test
