@@ -91,10 +91,15 @@ public final class SegmentCheck {
 
     /// Goes on where an entry of the offset index leads.
     ///
-    /// @return false if no batch with that last offset is there; the walk then begins with the segment
+    /// @return false unless a batch with that last offset fits there; the walk then begins with the segment
     public boolean startAt(LogSegment.IndexEntry entry) throws IOException {
         probe.read(current, entry.position());
         boolean found = current.plausible && current.nextOffset() == entry.lastOffset() + 1;
+        if (found) {
+            // The index may have been rebuilt from a raised offset, which only the previous batch would show.
+            probe.read(behind, current.nextPosition());
+            found = !behind.plausible || behind.baseOffset >= current.nextOffset();
+        }
         startAt(found ? entry.position() : 0, found ? current.baseOffset : segment.baseOffset());
         return found;
     }

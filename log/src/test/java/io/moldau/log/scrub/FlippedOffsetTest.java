@@ -7,6 +7,7 @@ import io.moldau.log.clean.CleanerConfig;
 import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.piece.CorruptBatchException;
 import io.moldau.log.piece.SegmentPiece;
+import io.moldau.log.segment.SegmentFiles;
 import io.moldau.testing.StagesFaults;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -56,6 +57,47 @@ class FlippedOffsetTest {
         corrupt.fixture.reopen().open();
 
         assertThat(corrupt.refused()).containsExactly(6L, 7L);
+    }
+
+    /// A start may rebuild the indexes from the wrong offset, which must not make it the recovery point.
+    @ParameterizedTest
+    @CsvSource({"0, false", "1, false", "0, true", "1, true"})
+    void aKillTruncatesNothingAfterIt(int msApart, boolean withoutIndex) {
+        var all = new SoftAssertions();
+        for (int flushed : new int[] {4, 6, 7, 8}) {
+            for (int flip = 0; flip < flushed * 4; flip++) {
+                var corrupt = DamagedLog.withOffsets(
+                        Duration.ofMillis(msApart), LongStream.range(0, flushed).toArray());
+                int batch = flip / 4;
+                int bit = flip % 4;
+                all.assertThatCode(() -> flipAppendAndKill(corrupt, batch, bit, withoutIndex))
+                        .as("bit %d of %d in %d", bit, batch, flushed)
+                        .doesNotThrowAnyException();
+            }
+        }
+        all.assertAll();
+    }
+
+    private static void flipAppendAndKill(DamagedLog corrupt, int batch, int bit, boolean withoutIndex)
+            throws IOException {
+        corrupt.restart();
+        corrupt.flipInBatch(batch, Long.BYTES - 1, bit);
+        if (withoutIndex) {
+            corrupt.storage.delete(SegmentFiles.path(DamagedLog.PARTITION, 0, ".index"));
+        }
+        for (int i = 0; i < 5; i++) {
+            corrupt.append(1);
+        }
+        corrupt.storage.killProcess();
+
+        corrupt.fixture.reopen().open();
+
+        assertThat(corrupt.log().logEndOffset()).isEqualTo(corrupt.written.size());
+        // First, while the corruption is unknown.
+        long wrong = batch ^ (1 << bit);
+        assertThat(!corrupt.written.containsKey(wrong) || corrupt.isServed(wrong, 1))
+                .isTrue();
+        assertThat(corrupt.refused()).containsExactly((long) batch);
     }
 
     /// Into a gap, to the start of one, and beyond the segment.
