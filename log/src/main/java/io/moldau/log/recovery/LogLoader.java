@@ -347,7 +347,9 @@ public final class LogLoader {
                     + " and was not written since: the offset of its last batch is corrupt, or the file belongs"
                     + " to another partition. " + REMEDY);
         }
-        return position == last.sizeInBytes() ? end : -1;
+        // A raised length can end with the file, and hide later batches that recovery finds.
+        boolean isShort = Math.max(end, known.logStartOffset()) < known.durableUpTo();
+        return position == last.sizeInBytes() && !isShort ? end : -1;
     }
 
     /// Whether the last batch is the one that the log was closed with, but with a corrupt base offset or count.

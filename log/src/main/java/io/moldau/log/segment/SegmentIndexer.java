@@ -185,6 +185,8 @@ final class SegmentIndexer {
             var header = segment.headers(scratch);
             rebuild = !header.moveTo(indexes.offsets.lastValue(), segment.sizeInBytes())
                     || (!isWithin(header, baseOffset + indexes.offsets.lastKey())
+                            && !(isOneBitOff(header)
+                                    && indexes.isTimed(baseOffset + indexes.offsets.lastKey(), header.maxTimestamp()))
                             && (!isOneBitOff(header)
                                     || hasNoGapBeside(header.position(), header.baseOffset())
                                     || indexes.isTimed(header.lastOffset(), header.maxTimestamp())));

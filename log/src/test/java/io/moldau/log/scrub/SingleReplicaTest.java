@@ -10,6 +10,7 @@ import io.moldau.testing.StagesFaults;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -136,6 +137,29 @@ class SingleReplicaTest {
         }
 
         assertThat(log.damages()).isEmpty();
+    }
+
+    @Test
+    void aRaisedLengthThatEndsWithTheFileIsRestored() throws IOException {
+        var corrupt = DamagedLog.withOffsets(0, 1, 2, 3);
+        corrupt.restart();
+        corrupt.flipInBatch(1, RecordBatch.LENGTH_OFFSET + 2, 0);
+
+        assertThat(repair(corrupt)).isEmpty();
+
+        assertThat(corrupt.refused()).isEmpty();
+    }
+
+    @Test
+    void aSegmentsLastBatchThatMovedToTheStartOfItsGapIsRestored() throws IOException {
+        var corrupt = DamagedLog.withOffsets(Duration.ofMillis(1), 0, 1, 3);
+        corrupt.log().roll();
+        corrupt.restart();
+        corrupt.flipInBatch(2, LAST_OFFSET_BYTE, 0);
+
+        assertThat(repair(corrupt)).isEmpty();
+
+        assertThat(corrupt.refused()).isEmpty();
     }
 
     @Test
