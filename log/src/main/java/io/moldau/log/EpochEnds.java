@@ -1,5 +1,6 @@
 package io.moldau.log;
 
+import io.moldau.log.scrub.SegmentCheck;
 import io.moldau.log.segment.BatchHeader;
 import io.moldau.log.segment.LogSegment;
 import java.io.IOException;
@@ -53,6 +54,11 @@ final class EpochEnds {
                         && header.leaderEpoch() > epoch
                         && header.baseOffset() >= end
                         && header.lastOffset() < log.endOf(index));
+        if (intact && found != NO_BATCH && found < end) {
+            // The walk may have begun at a batch whose offset was lowered.
+            var next = SegmentCheck.find(segment, found, size, log.endOf(index));
+            intact = next.position() == position;
+        }
         return intact ? found : end;
     }
 }

@@ -3,6 +3,7 @@ package io.moldau.log.recovery;
 import io.moldau.log.epoch.LeaderEpochCheckpoint;
 import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.log.segment.BatchHeader;
+import io.moldau.log.segment.FilePayload;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.storage.DerivedFiles;
 import io.moldau.log.storage.LogStorage;
@@ -56,14 +57,14 @@ final class EpochRecovery {
 
     /// Whether the epoch file says of the part of the log that need not be checked what it said
     /// when it was written.
-    boolean epochsAreRight(LeaderEpochHistory inFile) throws IOException {
+    boolean epochsAreRight(LeaderEpochHistory inFile, BatchFinder finder) throws IOException {
         var digest = known.digest();
         if (digest != null && digest.matches(inFile, known.soundUpTo())) {
             return true;
         }
         // Nothing is known, or the file may have been written after the log's start moved.
         boolean cannotTell = digest == null || digest.logStartOffset() != known.logStartOffset();
-        boolean right = cannotTell && epochsFitBatches(inFile);
+        boolean right = cannotTell && epochsFitBatches(inFile, finder);
         if (!right) {
             LOG.warn(
                     "The epoch checkpoint contradicts the log, rebuilding it file={}",
@@ -74,28 +75,46 @@ final class EpochRecovery {
 
     /// Whether the batches on both sides of where an epoch begins, and the last one, are of the
     /// epochs that the history says.
-    private boolean epochsFitBatches(LeaderEpochHistory history) throws IOException {
+    private boolean epochsFitBatches(LeaderEpochHistory history, BatchFinder finder) throws IOException {
         long checked = known.clean() ? Long.MAX_VALUE : known.soundUpTo();
         for (var entry : history.entries()) {
             long offset = entry.startOffset();
-            if (offset < checked && !(isOfEpoch(history, offset) && isOfEpoch(history, offset - 1))) {
+            if (offset < checked && !(isOfEpoch(history, finder, offset) && isOfEpoch(history, finder, offset - 1))) {
                 return false;
             }
         }
-        return known.clean() ? isOfEpoch(history, lastOffset()) : isOfEpoch(history, checked - 1);
+        return known.clean() ? isOfEpoch(history, finder, lastOffset()) : isOfEpoch(history, finder, checked - 1);
     }
 
-    private boolean isOfEpoch(LeaderEpochHistory history, long offset) throws IOException {
+    private boolean isOfEpoch(LeaderEpochHistory history, BatchFinder finder, long offset) throws IOException {
         int i = segments.size() - 1;
         while (i > 0 && segments.get(i).baseOffset() > offset) {
             i--;
         }
         var segment = segments.get(i);
-        int position = segment.positionOf(offset, segment.sizeInBytes(), scratch);
+        int size = segment.sizeInBytes();
+        int position = segment.positionOf(offset, size, scratch);
+        if (offset < segments.getFirst().baseOffset() || position < 0 || fits(history, segment, position)) {
+            return true;
+        }
+        // A corrupt header must not overrule the file, since the rebuilt history would then prevent its repair.
+        var found = finder.find(
+                segment,
+                offset,
+                size,
+                i + 1 < segments.size() ? segments.get(i + 1).baseOffset() : Long.MAX_VALUE);
+        if (found.isIntact(size)) {
+            return fits(history, segment, found.position());
+        }
+        // With a wrong checksum, the offset and the epoch are probably right.
         var header = new BatchHeader(segment.file(), scratch);
-        if (offset < segments.getFirst().baseOffset()
-                || position < 0
-                || !header.moveTo(position, segment.sizeInBytes())) {
+        return header.moveTo(found.position(), size)
+                && FilePayload.isCrcValid(segment.file()::read, found.position(), header.sizeInBytes());
+    }
+
+    private boolean fits(LeaderEpochHistory history, LogSegment segment, int position) throws IOException {
+        var header = new BatchHeader(segment.file(), scratch);
+        if (!header.moveTo(position, segment.sizeInBytes())) {
             return true;
         }
         long batch = Math.max(header.baseOffset(), known.logStartOffset());

@@ -2,6 +2,7 @@ package io.moldau.log.recovery;
 
 import io.moldau.log.producer.ProducerSnapshot;
 import io.moldau.log.segment.BatchHeader;
+import io.moldau.log.segment.FilePayload;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.storage.CorruptLogException;
@@ -73,14 +74,25 @@ final class GapCheck {
     private boolean endsIntactAt(LogSegment segment, long endOffset) throws IOException {
         int size = segment.sizeInBytes();
         var found = finder.find(segment, endOffset - 1, size, endOffset);
-        if (!found.isIntact(size) && found.position() > 0) {
-            return CorruptBatch.reconstruct(segment.file(), found.position(), size) instanceof RecordBatch last
-                    && found.position() + last.sizeInBytes() == size
-                    && (Long.bitCount(last.baseOffset() ^ (endOffset - 1 - last.lastOffsetDelta())) <= 1
-                            || found.firstOffset() + last.lastOffsetDelta() + 1 == endOffset);
-        }
         var header = new BatchHeader(segment.file(), scratch);
-        return found.isIntact(size) && header.moveTo(found.position(), size) && header.nextPosition() == size;
+        boolean plausible = header.moveTo(found.position(), size);
+        if (found.isIntact(size)) {
+            return plausible && header.nextPosition() == size;
+        }
+        // Of two batches that overlap, both are in the range.
+        return isLastBatch(segment, found.position(), endOffset)
+                || (plausible
+                        && found.intactPosition() == size
+                        && isLastBatch(segment, header.nextPosition(), endOffset));
+    }
+
+    /// Whether it ends the file, and at that offset. One wrong bit of its offset must be its only fault.
+    private static boolean isLastBatch(LogSegment segment, int position, long endOffset) throws IOException {
+        return CorruptBatch.reconstruct(segment.file(), position, segment.sizeInBytes()) instanceof RecordBatch last
+                && position + last.sizeInBytes() == segment.sizeInBytes()
+                && (last.nextOffset() == endOffset
+                        || (Long.bitCount(last.baseOffset() ^ (endOffset - 1 - last.lastOffsetDelta())) == 1
+                                && FilePayload.isCrcValid(segment.file()::read, position, last.sizeInBytes())));
     }
 
     /// Earlier releases did not note Kafka's gaps. The digest then shows whether these are still the adopted files.

@@ -163,7 +163,7 @@ public final class LogLoader {
         if (!abortedAreKnown) {
             storage.replace(directory.resolve(REBUILD_MARKER), new byte[0], true);
         }
-        var knownEpochs = epochsInFile.isPresent() && epochRecovery.epochsAreRight(epochsInFile.get())
+        var knownEpochs = epochsInFile.isPresent() && epochRecovery.epochsAreRight(epochsInFile.get(), finder)
                 ? epochsInFile.get()
                 : null;
         long endOffset = known.clean() ? endIfWhole() : -1;
@@ -359,7 +359,7 @@ public final class LogLoader {
         if (digest == null
                 || digest.activeBaseOffset() != last.baseOffset()
                 || digest.lastBatchPosition() < 0
-                || known.logStartOffset() >= known.soundUpTo()
+                || known.logStartOffset() > known.soundUpTo()
                 || !header.moveTo(digest.lastBatchPosition(), last.sizeInBytes())) {
             return false;
         }
@@ -543,6 +543,9 @@ public final class LogLoader {
             if (header.moveTo(found.intactPosition(), size) && header.baseOffset() == firstInDoubt) {
                 return new Boundary(found.intactPosition(), firstInDoubt);
             }
+            if (movesToLastFlushed(header, segment, found, firstInDoubt)) {
+                return new Boundary(header.nextPosition(), firstInDoubt);
+            }
             var corrupt = CorruptBatch.reconstructLastFlushed(segment.file(), found.position(), size);
             return corrupt != null
                             && (corrupt.nextOffset() == firstInDoubt
@@ -566,6 +569,20 @@ public final class LogLoader {
             return after;
         }
         return new Boundary(found.position(), base < firstInDoubt ? base : previousEnd);
+    }
+
+    /// A raised offset makes the next batch a suspect too, unless a third one follows. The recovery point confirms it.
+    private boolean movesToLastFlushed(BatchHeader header, LogSegment segment, BatchFinder.Found range, long end)
+            throws IOException {
+        int size = segment.sizeInBytes();
+        var digest = known.digest();
+        return header.moveTo(range.position(), size)
+                && (digest == null
+                        || digest.activeBaseOffset() != segment.baseOffset()
+                        || digest.lastBatchPosition() != range.position())
+                && header.moveTo(header.nextPosition(), size)
+                && header.lastOffset() + 1 == end
+                && FilePayload.isCrcValid(segment.file()::read, header.position(), header.sizeInBytes());
     }
 
     /// Whether a batch must end at that offset: the log once ended there, and no compaction can have followed.

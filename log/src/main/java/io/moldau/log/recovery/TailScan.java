@@ -70,14 +70,16 @@ final class TailScan {
         int wrongByte = Long.numberOfLeadingZeros(wrongBits) / Byte.SIZE;
         return next.moveTo(position + batch.sizeInBytes(), segment.sizeInBytes())
                 && next.baseOffset() == expected + batch.lastOffsetDelta() + 1
-                && !isBeforeGap(next, segment.sizeInBytes())
+                && !mayBeLowered(next, batch, segment.sizeInBytes())
                 && !TornWrite.mayExplain(segment.file(), position, batch.sizeInBytes(), wrongByte);
     }
 
-    /// Such a batch proves nothing, since its own offset may have been lowered. Moves the header.
-    private static boolean isBeforeGap(BatchHeader header, int size) throws IOException {
-        long end = header.lastOffset() + 1;
-        return header.moveTo(header.nextPosition(), size) && header.baseOffset() > end;
+    /// Whether the next batch overlaps this one and would fit after it, so that it proves nothing. Moves the header.
+    private static boolean mayBeLowered(BatchHeader next, RecordBatch batch, int size) throws IOException {
+        long end = batch.nextOffset() + (next.lastOffset() - next.baseOffset() + 1);
+        return next.baseOffset() < batch.nextOffset()
+                && next.moveTo(next.nextPosition(), size)
+                && next.baseOffset() >= end;
     }
 
     /// No checksum covers the epoch either. One that the next two batches do not reach must stay out of the history,

@@ -42,10 +42,10 @@ final class CorruptHeader {
         }
         // By the last offset, since the history begins at the log start, which can lie within the batch.
         int epoch = epochs.epochForOffset(batch.lastOffset());
+        boolean deleted = epochs.epochForOffset(range.toOffset()) >= 0 && batch.partitionLeaderEpoch() >= 0;
         return batch.magic() == RecordBatch.MAGIC_V2
                         && fits(batch, batch.baseOffset(), range)
-                        && epoch >= 0
-                        && epoch == batch.partitionLeaderEpoch()
+                        && (epoch >= 0 ? epoch == batch.partitionLeaderEpoch() : deleted)
                 ? header
                 : null;
     }

@@ -309,7 +309,11 @@ final class SegmentIndexer {
         while (header.moveTo(position, segment.sizeInBytes())) {
             if (header.lastOffset() >= offset) {
                 if (header.baseOffset() <= offset && header.maxTimestamp() == entry.key()) {
-                    return Fit.SAME;
+                    // The entry may have been built from a raised offset, and a search would then begin too late.
+                    long lastOffset = header.lastOffset();
+                    boolean overlaps = header.moveTo(header.nextPosition(), segment.sizeInBytes())
+                            && header.baseOffset() <= lastOffset;
+                    return overlaps ? Fit.DAMAGED : Fit.SAME;
                 }
                 return FilePayload.isCrcValid(segment.file()::read, position, header.sizeInBytes())
                         ? Fit.OTHER
@@ -341,6 +345,11 @@ final class SegmentIndexer {
             next = header.lastOffset() + 1;
         }
         appendTimeEntry();
+        if (offset == Long.MAX_VALUE && position < segment.sizeInBytes()) {
+            // The batches after a wrong offset get no entries, but retention must know their timestamps.
+            restoreAppendState(segment.sizeInBytes(), scratch);
+            appendTimeEntry();
+        }
         return next == offset || position == segment.sizeInBytes();
     }
 

@@ -163,6 +163,18 @@ class SingleReplicaTest {
     }
 
     @Test
+    void aDeletedBatchIsRestoredIfTheLogStartsInTheGapAfterIt() throws IOException {
+        var corrupt = DamagedLog.withOffsets(0, 1, 5);
+        corrupt.log().setHighWatermark(6);
+        corrupt.log().advanceLogStartOffset(3);
+        corrupt.flipInBatch(1, RecordBatch.MAGIC_OFFSET, 0);
+
+        assertThat(repair(corrupt)).isEmpty();
+
+        assertThat(corrupt.isServed(3, 1)).isTrue();
+    }
+
+    @Test
     void aFlippedIndexEntryThatFitsIntoTheGapCostsNoBatch() throws IOException {
         var corrupt = DamagedLog.withOffsets(0, 4, 9);
         corrupt.restart();
