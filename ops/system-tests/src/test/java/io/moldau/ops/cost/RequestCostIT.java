@@ -162,10 +162,8 @@ class RequestCostIT {
         for (int i = 0; i < WARM_UP; i++) {
             work.run(i);
         }
-        List<Double> allocated = new ArrayList<>();
-        for (Meter meter : meters) {
-            allocated.add(meter.allocatedAtNextScrape());
-        }
+        List<Double> before = allocatedAtNextScrape(meters);
+        long began = System.nanoTime();
         List<List<Map<Kind, Long>>> counts = new ArrayList<>(List.of(count(meters)));
         for (int i = 1; i <= REQUESTS; i++) {
             work.run(i - 1);
@@ -173,10 +171,17 @@ class RequestCostIT {
                 counts.add(count(meters));
             }
         }
+        Duration took = Duration.ofNanos(System.nanoTime() - began);
+        List<Double> busy = allocatedSince(meters, before);
+        // Heartbeats and maintenance allocate by the second, so a slow machine has more of them for each request.
+        before = allocatedAtNextScrape(meters);
+        Thread.sleep(took);
+        List<Double> idle = allocatedSince(meters, before);
+        System.out.printf("Bytes of heap in %s: %s with requests, %s without%n", took, busy, idle);
         List<Cost> costs = new ArrayList<>();
         for (int i = 0; i < meters.size(); i++) {
             int node = i;
-            double bytes = (meters.get(node).allocated() - allocated.get(node)) / REQUESTS;
+            double bytes = (busy.get(node) - idle.get(node)) / REQUESTS;
             // A node that has to wait for a processor takes its reads for slow ones, and does more of its upkeep for
             // each request. What a change adds to every request shows in the cheapest stretch as well.
             costs.add(IntStream.range(1, counts.size())
@@ -187,6 +192,23 @@ class RequestCostIT {
                     .orElseThrow());
         }
         return costs;
+    }
+
+    private static List<Double> allocatedAtNextScrape(List<Meter> meters) throws IOException, InterruptedException {
+        List<Double> bytes = new ArrayList<>();
+        for (Meter meter : meters) {
+            bytes.add(meter.allocatedAtNextScrape());
+        }
+        return bytes;
+    }
+
+    private static List<Double> allocatedSince(List<Meter> meters, List<Double> before)
+            throws IOException, InterruptedException {
+        List<Double> bytes = new ArrayList<>();
+        for (int i = 0; i < meters.size(); i++) {
+            bytes.add(meters.get(i).allocated() - before.get(i));
+        }
+        return bytes;
     }
 
     private static List<Map<Kind, Long>> count(List<Meter> meters) throws IOException {
