@@ -190,6 +190,10 @@ final class LogHome {
         return unlessOutOfDescriptors(e);
     }
 
+    boolean mayHaveGaps() {
+        return place.journal().mayHaveGaps(log);
+    }
+
     void checkOnline() {
         place.journal().checkOnline();
     }

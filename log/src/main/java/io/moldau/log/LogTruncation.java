@@ -88,7 +88,7 @@ final class LogTruncation {
             if (end <= logStartOffset) {
                 return end;
             }
-            long below = endBelow(end);
+            long below = endBelow(home.mayHaveGaps() ? beforeCorruptRange(end) : end);
             return below == end ? end : batchBaseAt(below);
         } catch (IOException e) {
             throw home.truncationCannotRead(e);
@@ -114,6 +114,14 @@ final class LogTruncation {
         return found.position() == found.intactPosition()
                 ? base
                 : Math.max(base, state.view().localLogStartOffset());
+    }
+
+    /// Nothing shows whether a corrupt range reaches `end` or a gap follows it, so the follower fetches it again.
+    private long beforeCorruptRange(long end) throws IOException {
+        var state = content.state();
+        int index = Math.max(state.floor(end - 1), 0);
+        var found = find(state.segments()[index], end - 1, state.endOf(index));
+        return found.position() == found.intactPosition() ? end : batchBaseAt(end - 1);
     }
 
     /// Verifies what it reads: a corrupt header would lead to the wrong byte, and leave a gap or divergent records.

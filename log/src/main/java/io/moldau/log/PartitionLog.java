@@ -695,7 +695,7 @@ public final class PartitionLog implements ScrubbedLog {
 
     @Override
     public boolean mayHaveGaps() {
-        return home.place().journal().mayHaveGaps(this);
+        return home.mayHaveGaps();
     }
 
     /// Whether [#deleteDoomedFiles] has something to do.

@@ -586,10 +586,10 @@ public final class LogLoader {
     }
 
     /// Whether a batch must end at that offset: the log once ended there, and no compaction can have followed.
-    private boolean endsWithBatch(LogSegment segment, long offset) {
+    private boolean endsWithBatch(LogSegment segment, long offset) throws IOException {
         return known.gapsAreLosses()
                 && offset == known.soundUpTo()
-                && offset > known.logStartOffset()
+                && (offset > known.logStartOffset() || endsWithKnownBatch(segment))
                 && segment == segments.getLast();
     }
 

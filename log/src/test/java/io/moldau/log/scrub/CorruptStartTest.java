@@ -128,6 +128,32 @@ class CorruptStartTest {
         assertThat(corrupt.log().offsetForTimestamp(timestamp, 8)).isEqualTo(corrupt.firstAtOrBehind(timestamp));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {4, RecordBatch.LENGTH_OFFSET})
+    void aTruncationDoesNotEndInTheGapAfterACorruptBatch(int position) throws IOException {
+        var corrupt = DamagedLog.withOffsets(0, 1, 5, 6);
+        corrupt.restart();
+        corrupt.flipInBatch(1, position, 0);
+
+        corrupt.log().truncateTo(5);
+        kill(corrupt);
+
+        assertThat(corrupt.log().logEndOffset()).isOne();
+    }
+
+    @Test
+    void aDeletedLastBatchDoesNotComeBackAtARaisedOffset() throws IOException {
+        var corrupt = DamagedLog.withOffsets(0, 2, 3);
+        corrupt.log().setHighWatermark(4);
+        corrupt.restart();
+        corrupt.flipInBatch(2, LAST_OFFSET_BYTE, 4);
+        corrupt.log().advanceLogStartOffset(4);
+
+        kill(corrupt);
+
+        assertThat(corrupt.log().logEndOffset()).isEqualTo(4);
+    }
+
     /// Retention goes by that timestamp.
     @Test
     void aRebuiltIndexHasTheGreatestTimestampAfterAFlippedOffset() throws IOException {
