@@ -117,6 +117,12 @@ final class EpochRecovery {
         if (!header.moveTo(position, segment.sizeInBytes())) {
             return true;
         }
+        if (header.lastOffset() < known.logStartOffset()
+                && history.epochForOffset(header.lastOffset()) < 0
+                && history.epochForOffset(known.logStartOffset()) >= 0) {
+            // The history drops the epochs of deleted records.
+            return true;
+        }
         long batch = Math.max(header.baseOffset(), known.logStartOffset());
         int epoch = history.epochForOffset(batch);
         boolean spansTwo = epoch != history.epochForOffset(header.lastOffset());

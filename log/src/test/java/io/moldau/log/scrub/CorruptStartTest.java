@@ -28,6 +28,13 @@ class CorruptStartTest {
         return corrupt;
     }
 
+    private static void appendInOwnEpoch(DamagedLog corrupt, int offset) {
+        var batch = corrupt.fixture.batch(1);
+        corrupt.log()
+                .appendAsFollower(batch.putLong(RecordBatch.BASE_OFFSET_OFFSET, offset)
+                        .putInt(RecordBatch.PARTITION_LEADER_EPOCH_OFFSET, LogFixture.EPOCH + offset));
+    }
+
     private static void kill(DamagedLog corrupt) {
         corrupt.storage.killProcess();
         corrupt.fixture.reopen().open();
@@ -92,10 +99,7 @@ class CorruptStartTest {
     void aFlippedOffsetDoesNotOverruleTheEpochCheckpoint() throws IOException {
         var corrupt = restarted(3);
         for (int offset = 3; offset < 7; offset++) {
-            var batch = corrupt.fixture.batch(1);
-            corrupt.log()
-                    .appendAsFollower(batch.putLong(RecordBatch.BASE_OFFSET_OFFSET, offset)
-                            .putInt(RecordBatch.PARTITION_LEADER_EPOCH_OFFSET, LogFixture.EPOCH + offset));
+            appendInOwnEpoch(corrupt, offset);
         }
         corrupt.restart().truncateTo(6);
         var epochs = corrupt.log().leaderEpochs();
@@ -152,6 +156,24 @@ class CorruptStartTest {
         kill(corrupt);
 
         assertThat(corrupt.log().logEndOffset()).isEqualTo(4);
+    }
+
+    /// A rebuild would stop at the flipped length.
+    @Test
+    void aDeletedBatchDoesNotContradictTheEpochCheckpoint() throws IOException {
+        var corrupt = restarted(3);
+        for (int offset = 3; offset < 7; offset++) {
+            appendInOwnEpoch(corrupt, offset);
+        }
+        corrupt.restart().advanceLogStartOffset(1);
+        corrupt.log().truncateTo(6);
+        corrupt.log().flush();
+        var epochs = corrupt.log().leaderEpochs();
+        corrupt.flipInBatch(2, RecordBatch.LENGTH_OFFSET, 0);
+
+        kill(corrupt);
+
+        assertThat(corrupt.log().leaderEpochs()).isEqualTo(epochs);
     }
 
     /// Retention goes by that timestamp.
