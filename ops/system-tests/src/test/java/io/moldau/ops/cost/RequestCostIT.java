@@ -16,6 +16,7 @@ import io.moldau.ops.cost.SystemCalls.Kind;
 import io.moldau.ops.metrics.Scrape;
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.node.Preloaded;
+import io.moldau.testing.Await;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
 import io.moldau.wire.message.FetchRequestData;
@@ -175,7 +176,7 @@ class RequestCostIT {
         List<Double> busy = allocatedSince(meters, before);
         // Heartbeats and maintenance allocate by the second, so a slow machine has more of them for each request.
         before = allocatedAtNextScrape(meters);
-        Thread.sleep(took);
+        Await.pass(took);
         List<Double> idle = allocatedSince(meters, before);
         System.out.printf("Bytes of heap in %s: %s with requests, %s without%n", took, busy, idle);
         List<Cost> costs = new ArrayList<>();
