@@ -518,10 +518,15 @@ final class LogDirectory implements LogJournal {
             if (log.view().recoveryPoint() < log.logEndOffset()) {
                 log.flush();
             }
-            log.save(this, summary -> openJournal().saved(log.topicPartition(), summary));
+            saveUnforced(log);
         } catch (ApiException e) {
             LOG.warn("An adopted log was not saved partition={} reason={}", log.topicPartition(), e.getMessage());
         }
+    }
+
+    /// The journal gets the log's state before any later note.
+    void saveUnforced(PartitionLog log) {
+        log.save(this, summary -> openJournal().saved(log.topicPartition(), summary));
     }
 
     /// Writes the files that Kafka would look at.
