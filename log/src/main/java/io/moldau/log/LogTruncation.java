@@ -7,7 +7,6 @@ import io.moldau.log.scrub.ReadGuard;
 import io.moldau.log.scrub.SegmentCheck;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.space.SpaceLevel;
-import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,11 +84,7 @@ final class LogTruncation {
     private long endAfterTruncation(long offset, long logStartOffset) {
         try {
             long end = offset < logStartOffset ? offset : batchBaseAt(offset);
-            if (end <= logStartOffset) {
-                return end;
-            }
-            long below = endBelow(home.mayHaveGaps() ? beforeCorruptRange(end) : end);
-            return below == end ? end : batchBaseAt(below);
+            return end > logStartOffset && home.mayHaveGaps() ? Math.max(logStartOffset, endBelow(end)) : end;
         } catch (IOException e) {
             throw home.truncationCannotRead(e);
         }
@@ -116,27 +111,20 @@ final class LogTruncation {
                 : Math.max(base, state.view().localLogStartOffset());
     }
 
-    /// Nothing shows whether a corrupt range reaches `end` or a gap follows it, so the follower fetches it again.
-    private long beforeCorruptRange(long end) throws IOException {
-        var state = content.state();
-        int index = Math.max(state.floor(end - 1), 0);
-        var found = find(state.segments()[index], end - 1, state.endOf(index));
-        return found.position() == found.intactPosition() ? end : batchBaseAt(end - 1);
-    }
-
     /// Verifies what it reads: a corrupt header would lead to the wrong byte, and leave a gap or divergent records.
     private static BatchFinder.Found find(LogSegment segment, long offset, long endOffset) throws IOException {
         return SegmentCheck.find(segment, offset, segment.sizeInBytes(), endOffset);
     }
 
-    /// Where the last batch below `end` ends. Compaction may have left a hole there, and a log must not end in one: the
-    /// next start could not tell it from a loss.
+    /// Where the last intact batch below `end` ends, -1 if there is none. A log must not end in a compaction gap: the
+    /// next start could not tell it from a loss. A corrupt range may hide one, so the follower fetches it again.
     private long endBelow(long end) throws IOException {
-        return EpochEnds.proven(
-                content.state(),
-                RecordBatch.NO_PARTITION_LEADER_EPOCH,
-                end,
-                environment.scratch().get());
+        var state = content.state();
+        long found = -1;
+        for (int i = state.floor(end - 1); i >= 0 && found < 0; i--) {
+            found = SegmentCheck.endOfIntactBelow(state.segments()[i], end, state.endOf(i));
+        }
+        return found;
     }
 
     private void beforeCut(long end) {

@@ -81,6 +81,25 @@ public final class SegmentCheck {
         }
     }
 
+    /// The offset after the last intact batch that ends at or before `offset`; -1 if the segment has none.
+    public static long endOfIntactBelow(LogSegment segment, long offset, long endOffset) throws IOException {
+        var bounds = new Bounds(segment.sizeInBytes(), endOffset, LeaderEpochHistory.EMPTY);
+        var check = new SegmentCheck(segment, bounds, ByteBuffer.allocate(64 << 10));
+        boolean fromStart = !(segment.entryAtOrBefore(offset - 1) instanceof LogSegment.IndexEntry entry
+                && entry.position() < bounds.size()
+                && check.startAt(entry));
+        long startOffset = check.nextOffset();
+        long end = -1;
+        while (check.nextOffset() < offset && check.nextPosition() < bounds.size()) {
+            if (!check.next()) {
+                check.skip();
+            } else if (check.nextOffset() <= offset) {
+                end = check.nextOffset();
+            }
+        }
+        return end >= 0 || fromStart ? end : endOfIntactBelow(segment, startOffset, endOffset);
+    }
+
     /// Goes on at a batch that is known to begin there, with offsets at or behind `offset`.
     public void startAt(int position, long offset) {
         nextPosition = position;
@@ -129,7 +148,7 @@ public final class SegmentCheck {
                 wrong = "offset " + current.baseOffset + ", and the offset index has another one for it";
             } else if (epochIsDamaged()) {
                 wrong = "leader epoch " + current.epoch + ", the log's history says "
-                        + bounds.epochs().epochForOffset(current.baseOffset);
+                        + bounds.epochs().epochForOffset(current.nextOffset() - 1);
             }
         }
         if (wrong != null) {
@@ -291,7 +310,8 @@ public final class SegmentCheck {
     }
 
     private boolean isOtherEpoch(Header header) {
-        int known = bounds.epochs().epochForOffset(header.baseOffset);
+        // By the last offset, since the history begins at the log start, which can lie within the batch.
+        int known = bounds.epochs().epochForOffset(header.nextOffset() - 1);
         return known >= 0 && header.epoch != known;
     }
 
