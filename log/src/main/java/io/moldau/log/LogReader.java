@@ -451,6 +451,13 @@ final class LogReader {
         var ofUse = found.stream()
                 .filter(damage -> !damage.ofRecords() || damage.toOffset() > start)
                 .toList();
+        for (var damage : found) {
+            if (damage.ofRecords() && isChecked(segment, damage.fromPosition(), 1, segment.sizeInBytes())) {
+                // Readers skip the check in regions that were written or checked lately. The header of a deleted batch
+                // can mislead them too.
+                segment.checkedRegions().forget(segment.sizeInBytes());
+            }
+        }
         for (var damage : guard.found(ofUse)) {
             if (damage.ofRecords()) {
                 // Readers skip the check, and with it the known damage, in regions that were written or checked lately.
