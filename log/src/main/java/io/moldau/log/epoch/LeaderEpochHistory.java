@@ -81,6 +81,16 @@ public final class LeaderEpochHistory {
         return new LeaderEpochHistory(newEpochs, newStarts);
     }
 
+    /// Corrects a latest epoch that is above the current leader's by one flipped bit. Recovery cannot notice that in
+    /// the last batch of a log.
+    public LeaderEpochHistory withLatestAtMost(int leaderEpoch) {
+        int last = epochs.length - 1;
+        int corrected = latestEpoch() ^ Integer.highestOneBit(latestEpoch() & ~leaderEpoch);
+        return latestEpoch() <= leaderEpoch || corrected > leaderEpoch || (last > 0 && corrected < epochs[last - 1])
+                ? this
+                : slice(0, last).assign(corrected, startOffsets[last]);
+    }
+
     /// The epochs of both histories of one log, each with the earlier of its starts.
     public LeaderEpochHistory withEarlierStarts(LeaderEpochHistory other) {
         var merged = of(Stream.concat(entries().stream(), other.entries().stream())

@@ -4,12 +4,15 @@ import io.moldau.log.epoch.LeaderEpochCheckpoint;
 import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.log.segment.BatchHeader;
 import io.moldau.log.segment.FilePayload;
+import io.moldau.log.segment.HeaderWalk;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.storage.DerivedFiles;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -134,18 +137,47 @@ final class EpochRecovery {
         return last.endOffsetIfWhole(scratch) - 1;
     }
 
-    LeaderEpochHistory epochsFromBatches(List<LogSegment> first, int endInLast) throws IOException {
-        var runs = new EpochRuns();
-        for (var segment : first) {
-            var header = new BatchHeader(segment.file(), scratch);
-            int end = segment == first.getLast() ? endInLast : segment.sizeInBytes();
-            int position = 0;
-            while (header.moveTo(position, end)) {
-                runs.add(header.leaderEpoch(), header.baseOffset());
-                position = header.nextPosition();
+    /// The epochs of the part of the log that recovery does not check.
+    ///
+    /// @param endInLast the byte at which that part ends in the last of these segments
+    /// @param endOffset the offset after that byte
+    EpochRuns readRuns(List<LogSegment> first, int endInLast, long endOffset) throws IOException {
+        var runs = new EpochRuns(LeaderEpochHistory.EMPTY);
+        for (int i = 0; i < first.size(); i++) {
+            LogSegment segment = first.get(i);
+            var walk = i == first.size() - 1
+                    ? new HeaderWalk(segment, endInLast, endOffset, scratch)
+                    : new HeaderWalk(
+                            segment, segment.sizeInBytes(), first.get(i + 1).baseOffset(), scratch);
+            while (walk.next()) {
+                runs.add(walk.leaderEpoch(), walk.baseOffset());
             }
         }
-        var digest = known.digest();
-        return runs.history(it -> digest == null || digest.matches(it, known.soundUpTo()));
+        return runs;
+    }
+
+    /// The history of a log whose checkpoint was rejected. Without a digest, the checkpoint can still show that the
+    /// fault is in the epoch of one batch.
+    LeaderEpochHistory rebuilt(EpochRuns runs, Optional<LeaderEpochHistory> inFile) {
+        if (known.digest() instanceof LogDigest digest) {
+            return runs.history(it -> digest.matches(it, known.soundUpTo()));
+        }
+        if (inFile.isEmpty() || !known.gapsAreLosses()) {
+            return runs.inOrder();
+        }
+        byte[] stored = soundPart(inFile.get());
+        // One flipped bit in the file would explain that as well.
+        return differInOneBit(stored, soundPart(runs.stated()))
+                ? runs.inOrder()
+                : runs.history(it -> Arrays.equals(stored, soundPart(it)));
+    }
+
+    private byte[] soundPart(LeaderEpochHistory history) {
+        return LeaderEpochCheckpoint.format(
+                history.truncateFromEnd(known.soundUpTo()).truncateFromStart(known.logStartOffset()));
+    }
+
+    private static boolean differInOneBit(byte[] a, byte[] b) {
+        return a.length == b.length && new BigInteger(a).xor(new BigInteger(b)).bitCount() == 1;
     }
 }

@@ -2,6 +2,7 @@ package io.moldau.log.recovery;
 
 import io.moldau.log.producer.ProducerSnapshot;
 import io.moldau.log.segment.BatchHeader;
+import io.moldau.log.segment.CorruptBatch;
 import io.moldau.log.segment.FilePayload;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentFiles;

@@ -4,8 +4,7 @@ import io.moldau.common.Uuid;
 import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.log.producer.ProducerMemory;
 import io.moldau.log.producer.ProducerStates;
-import io.moldau.log.segment.BatchHeader;
-import io.moldau.log.segment.FilePayload;
+import io.moldau.log.segment.BaseOffsets;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.storage.CorruptLogException;
@@ -141,6 +140,9 @@ public final class LogLoader {
         PartitionMetadataFile.check(storage, directory, topicId, known.gapsAreLosses());
         openSegments();
         restoreEmptyActiveSegment();
+        for (int i = 0; i < segments.size(); i++) {
+            segments.get(i).expectEnd(endOf(i));
+        }
         var gaps = new GapCheck(storage, directory, known, segments, scratch, finder);
         new MissingFilesCheck(directory, known, segments, scratch).refuseIfFilesAreMissing(gaps);
         if (segments.isEmpty()) {
@@ -156,6 +158,10 @@ public final class LogLoader {
                     0,
                     0);
         }
+        if (!known.clean()) {
+            // Before the first look-up, which would index the batches in doubt too.
+            loadSoundIndexes(LogDigest.from(segments, checkFrom()).getFirst());
+        }
         var epochsInFile = epochRecovery.readEpochs();
         rebuildIfSkippedTransactionIsRepaired();
         abortedAreKnown = !storage.exists(directory.resolve(REBUILD_MARKER))
@@ -166,7 +172,7 @@ public final class LogLoader {
         var knownEpochs = epochsInFile.isPresent() && epochRecovery.epochsAreRight(epochsInFile.get(), finder)
                 ? epochsInFile.get()
                 : null;
-        long endOffset = known.clean() ? endIfWhole() : -1;
+        long endOffset = known.clean() ? soundEndOf(segments.getLast()).ofCleanLog() : -1;
         var walk = endOffset < 0
                 ? recover(knownEpochs, gaps)
                 : walkFrom(segments, segments.getLast().sizeInBytes(), endOffset, knownEpochs);
@@ -195,7 +201,9 @@ public final class LogLoader {
         if (!known.gapsAreLosses()) {
             gaps.rememberAdopted();
         }
-        var epochs = walk.epochs.truncateFromEnd(endOffset).truncateFromStart(logStartOffset);
+        var epochs = (knownEpochs == null ? epochRecovery.rebuilt(walk.epochs, epochsInFile) : walk.epochs.inOrder())
+                .truncateFromEnd(endOffset)
+                .truncateFromStart(logStartOffset);
         int ledEpoch = EpochRecovery.ledEpoch(
                 epochsInFile.orElse(LeaderEpochHistory.EMPTY), epochs, logStartOffset, endOffset);
         var producers = walk.producers.finish(endOffset);
@@ -322,52 +330,16 @@ public final class LogLoader {
 
     // ---- the end of the log
 
-    /// The end offset of a log that was closed properly, -1 if its last segment does not end with a whole batch.
-    private long endIfWhole() throws IOException {
-        var last = segments.getLast();
-        last.loadIndexes(scratch);
-        var header = new BatchHeader(last.file(), scratch);
-        int position = last.lastIndexedPosition();
-        long end = last.baseOffset();
-        while (header.moveTo(position, last.sizeInBytes())) {
-            end = header.lastOffset() + 1;
-            position = header.nextPosition();
+    /// No record of the segment is at or after this offset.
+    private long endOf(int index) {
+        if (index + 1 < segments.size()) {
+            return segments.get(index + 1).baseOffset();
         }
-        if (known.gapsAreLosses()
-                && end != known.soundUpTo()
-                && position == last.sizeInBytes()
-                && endsWithKnownBatch(last)) {
-            // Readers find the corruption, and have it repaired.
-            return known.soundUpTo();
-        }
-        if (known.gapsAreLosses() && end > known.soundUpTo() && position == last.sizeInBytes()) {
-            throw new CorruptLogException("'" + last.path() + "' ends with offset " + (end - 1)
-                    + ", but the log ended at "
-                    + known.soundUpTo()
-                    + " and was not written since: the offset of its last batch is corrupt, or the file belongs"
-                    + " to another partition. " + REMEDY);
-        }
-        // A raised length can end with the file, and hide later batches that recovery finds.
-        boolean isShort = Math.max(end, known.logStartOffset()) < known.durableUpTo();
-        return position == last.sizeInBytes() && !isShort ? end : -1;
+        return known.clean() && known.gapsAreLosses() ? known.soundUpTo() : BaseOffsets.OPEN_END;
     }
 
-    /// Whether the last batch is the one that the log was closed with, but with a corrupt base offset or count.
-    private boolean endsWithKnownBatch(LogSegment last) throws IOException {
-        var digest = known.digest();
-        var header = last.headers(scratch);
-        if (digest == null
-                || digest.activeBaseOffset() != last.baseOffset()
-                || digest.lastBatchPosition() < 0
-                || known.logStartOffset() > known.soundUpTo()
-                || !header.moveTo(digest.lastBatchPosition(), last.sizeInBytes())) {
-            return false;
-        }
-        long baseOffset = known.soundUpTo() - (header.lastOffset() - header.baseOffset() + 1);
-        return header.nextPosition() == last.sizeInBytes()
-                && header.crc() == digest.lastBatchCrc()
-                && (Long.bitCount(header.baseOffset() ^ baseOffset) == 1
-                        || !FilePayload.isCrcValid(last.file()::read, header.position(), header.sizeInBytes()));
+    private SoundEnd soundEndOf(LogSegment segment) {
+        return new SoundEnd(segment, segment == segments.getLast(), known, finder, scratch);
     }
 
     /// Records before the log start may be torn or corrupt, which must not cost those after it.
@@ -384,22 +356,18 @@ public final class LogLoader {
     /// @param knownEpochs null if the file is not to be believed
     /// @return a walk that stands at the log's end
     private Walk recover(@Nullable LeaderEpochHistory knownEpochs, GapCheck gaps) throws IOException {
-        int first = 0;
-        while (first + 1 < segments.size() && segments.get(first + 1).baseOffset() <= checkFrom()) {
-            first++;
-        }
+        int first = segments.size() - LogDigest.from(segments, checkFrom()).size();
         var segment = segments.get(first);
-        var start = new Boundary(0, segment.baseOffset());
+        var start = new SoundEnd.Boundary(0, segment.baseOffset());
         if (!abortedAreKnown) {
             // The walk builds it again, also for the part that is not checked.
             segment.resetTransactionIndex();
         }
-        if (checkFrom() > segment.baseOffset() && segment.sizeInBytes() > 0) {
-            segment.loadIndexesUpTo(checkFrom(), scratch);
-            start = soundEnd(segment, checkFrom());
+        if (loadSoundIndexes(segment)) {
+            start = soundEndOf(segment).before(checkFrom());
             if (known.soundUpTo() < checkFrom() && !hasLiveBatchAt(segment, start.position())) {
                 // Nothing is lost by checking the deleted records too, and no torn one stays before later appends.
-                start = soundEnd(segment, known.soundUpTo());
+                start = soundEndOf(segment).before(known.soundUpTo());
             }
         }
         forgetFrom(segment, start.position(), start.offset());
@@ -424,6 +392,15 @@ public final class LogLoader {
         return walk;
     }
 
+    /// @return false if the segment has no batch before those in doubt
+    private boolean loadSoundIndexes(LogSegment segment) throws IOException {
+        if (checkFrom() <= segment.baseOffset() || segment.sizeInBytes() == 0) {
+            return false;
+        }
+        segment.loadIndexesUpTo(checkFrom(), scratch);
+        return true;
+    }
+
     /// Has the segment's indexes forget the batch that begins at this byte and offset, and all behind it.
     private void forgetFrom(LogSegment segment, int position, long offset) throws IOException {
         if (position == 0) {
@@ -437,7 +414,7 @@ public final class LogLoader {
     private void check(int index, int position, Walk walk) throws IOException {
         var segment = segments.get(index);
         int size = segment.sizeInBytes();
-        int soundEnd = new TailScan(scan, scratch).scan(segment, position, walk);
+        int soundEnd = new TailScan(scan, segment, endOf(index), known, scratch).scan(position, walk);
         bytesScanned += soundEnd - position;
         if (soundEnd < size) {
             refuseIfShort(walk.nextOffset, segment, soundEnd);
@@ -467,8 +444,8 @@ public final class LogLoader {
             throws IOException {
         // What the file says of the part that is checked may be older than a truncation.
         var epochs = knownEpochs == null
-                ? epochRecovery.epochsFromBatches(sound, position)
-                : knownEpochs.truncateFromEnd(offset);
+                ? epochRecovery.readRuns(sound, position, offset)
+                : new EpochRuns(knownEpochs.truncateFromEnd(offset));
         long rebuiltFrom = abortedAreKnown ? offset : segments.getFirst().baseOffset();
         var producers = new ProducerRecovery(
                         storage, directory, topicId, partition, segments, snapshots, producerMemory)
@@ -487,10 +464,10 @@ public final class LogLoader {
     /// Builds indexes, epochs and producer states in one pass over the batches.
     private final class Walk implements TailScan.Reader {
         private final ProducerRecovery.Replay producers;
+        private final EpochRuns epochs;
         private long nextOffset;
-        private LeaderEpochHistory epochs;
 
-        Walk(long nextOffset, LeaderEpochHistory epochs, ProducerRecovery.Replay producers) {
+        Walk(long nextOffset, EpochRuns epochs, ProducerRecovery.Replay producers) {
             this.nextOffset = nextOffset;
             this.epochs = epochs;
             this.producers = producers;
@@ -502,107 +479,13 @@ public final class LogLoader {
         }
 
         @Override
-        public int latestEpoch() {
-            return epochs.latestEpoch();
-        }
-
-        @Override
-        public boolean visit(LogSegment segment, RecordBatch batch, int position) throws IOException {
-            boolean follows = known.mayHaveGaps() ? batch.baseOffset() >= nextOffset : batch.baseOffset() == nextOffset;
-            if (!follows || !segment.canHold(batch.lastOffset())) {
-                return false;
-            }
+        public void visit(LogSegment segment, RecordBatch batch, int position) throws IOException {
             segment.index(batch, position, indexIntervalBytes);
             segment.limitUnsavedEntries();
-            int epoch = batch.partitionLeaderEpoch();
-            if (epoch > epochs.latestEpoch()) {
-                epochs = epochs.assign(epoch, batch.baseOffset());
-            }
+            epochs.add(batch.partitionLeaderEpoch(), batch.baseOffset());
             producers.note(segment, batch);
             nextOffset = batch.lastOffset() + 1;
-            return true;
         }
-    }
-
-    /// A byte of a segment between two batches, and the offset that the next batch follows on.
-    private record Boundary(int position, long offset) {}
-
-    /// Where in the segment checking must begin: at the batch that holds the first offset not known to be sound.
-    ///
-    /// It is found from the last sound offset, because headers and index entries after that one may be torn. Those
-    /// before it are verified: a corrupt one that ends with that offset would have all later batches truncated.
-    private Boundary soundEnd(LogSegment segment, long firstInDoubt) throws IOException {
-        var first = new Boundary(0, segment.baseOffset());
-        if (firstInDoubt <= segment.baseOffset()) {
-            return first;
-        }
-        int size = segment.sizeInBytes();
-        var found = finder.find(segment, firstInDoubt - 1, size, Long.MAX_VALUE);
-        var header = new BatchHeader(segment.file(), scratch);
-        if (!found.isIntact(size)) {
-            if (header.moveTo(found.intactPosition(), size) && header.baseOffset() == firstInDoubt) {
-                return new Boundary(found.intactPosition(), firstInDoubt);
-            }
-            if (movesToLastFlushed(header, segment, found, firstInDoubt)) {
-                return new Boundary(header.nextPosition(), firstInDoubt);
-            }
-            var corrupt = CorruptBatch.reconstructLastFlushed(segment.file(), found.position(), size);
-            return corrupt != null
-                            && (corrupt.nextOffset() == firstInDoubt
-                                    || (endsWithBatch(segment, firstInDoubt)
-                                            && found.firstOffset() + corrupt.lastOffsetDelta() + 1 == firstInDoubt))
-                    ? new Boundary(found.position() + corrupt.sizeInBytes(), firstInDoubt)
-                    : first;
-        }
-        if (!header.moveTo(found.position(), size)) {
-            return first;
-        }
-        var after = new Boundary(header.nextPosition(), firstInDoubt);
-        if (header.lastOffset() < firstInDoubt) {
-            return after;
-        }
-        long base = header.baseOffset();
-        long count = header.lastOffset() - base + 1;
-        long previousEnd = offsetAt(segment, found.position());
-        if (endsWithBatch(segment, firstInDoubt) && previousEnd + count == firstInDoubt) {
-            // Its offset is corrupt, which only a later batch could have shown. It must not move the log's end.
-            return after;
-        }
-        return new Boundary(found.position(), base < firstInDoubt ? base : previousEnd);
-    }
-
-    /// A raised offset makes the next batch a suspect too, unless a third one follows. The recovery point confirms it.
-    private boolean movesToLastFlushed(BatchHeader header, LogSegment segment, BatchFinder.Found range, long end)
-            throws IOException {
-        int size = segment.sizeInBytes();
-        var digest = known.digest();
-        return header.moveTo(range.position(), size)
-                && (digest == null
-                        || digest.activeBaseOffset() != segment.baseOffset()
-                        || digest.lastBatchPosition() != range.position())
-                && header.moveTo(header.nextPosition(), size)
-                && header.lastOffset() + 1 == end
-                && FilePayload.isCrcValid(segment.file()::read, header.position(), header.sizeInBytes());
-    }
-
-    /// Whether a batch must end at that offset: the log once ended there, and no compaction can have followed.
-    private boolean endsWithBatch(LogSegment segment, long offset) throws IOException {
-        return known.gapsAreLosses()
-                && offset == known.soundUpTo()
-                && (offset > known.logStartOffset() || endsWithKnownBatch(segment))
-                && segment == segments.getLast();
-    }
-
-    /// The offset a batch at this position would follow on.
-    private long offsetAt(LogSegment segment, int position) throws IOException {
-        var header = new BatchHeader(segment.file(), scratch);
-        int at = segment.lastIndexedPosition() < position ? segment.lastIndexedPosition() : 0;
-        long offset = segment.baseOffset();
-        while (at < position && header.moveTo(at, segment.sizeInBytes())) {
-            offset = header.lastOffset() + 1;
-            at = header.nextPosition();
-        }
-        return offset;
     }
 
     /// Whether an intact batch that reaches the log start begins at this byte.

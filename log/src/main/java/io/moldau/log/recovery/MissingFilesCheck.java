@@ -2,7 +2,6 @@ package io.moldau.log.recovery;
 
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.storage.CorruptLogException;
-import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -68,11 +67,8 @@ final class MissingFilesCheck {
 
     /// A flipped bit in its header does not make it another batch.
     private boolean hasLastBatch(LogSegment active, LogDigest digest) throws IOException {
-        int position = digest.lastBatchPosition();
-        return active.crcAt(position, scratch) == digest.lastBatchCrc()
-                || (CorruptBatch.reconstructLastFlushed(active.file(), position, active.sizeInBytes())
-                                instanceof RecordBatch batch
-                        && Integer.bitCount((int) batch.crc() ^ digest.lastBatchCrc()) <= 1);
+        return active.crcAt(digest.lastBatchPosition(), scratch) == digest.lastBatchCrc()
+                || SoundEnd.lastBatchOf(active, digest) != null;
     }
 
     /// The segments are those that were there when the log was last written down, whatever came

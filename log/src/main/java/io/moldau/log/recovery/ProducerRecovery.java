@@ -5,6 +5,7 @@ import io.moldau.log.producer.ProducerMemory;
 import io.moldau.log.producer.ProducerSnapshot;
 import io.moldau.log.producer.ProducerStates;
 import io.moldau.log.segment.BatchHeader;
+import io.moldau.log.segment.CorruptBatch;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.segment.SegmentSet;

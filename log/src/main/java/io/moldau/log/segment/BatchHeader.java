@@ -100,9 +100,21 @@ public final class BatchHeader {
     }
 
     /// No client sees a skipped batch, so its checksum is verified here.
-    private boolean isEmpty() {
-        return sizeInBytes() == RecordBatch.HEADER_SIZE
-                && RecordBatch.at(chunk.slice(at, RecordBatch.HEADER_SIZE)).isCrcValid();
+    private boolean isEmpty() throws IOException {
+        return sizeInBytes() == RecordBatch.HEADER_SIZE && isCrcValid();
+    }
+
+    /// A view of the header, until the next move.
+    RecordBatch asBatch() {
+        return new RecordBatch().wrapHeader(chunk, at);
+    }
+
+    /// Reads the records too, unless they came with the header.
+    boolean isCrcValid() throws IOException {
+        int size = sizeInBytes();
+        return size <= chunk.limit() - at
+                ? RecordBatch.at(chunk.slice(at, size)).isCrcValid()
+                : FilePayload.isCrcValid(file::read, position, size);
     }
 
     public int position() {

@@ -393,10 +393,15 @@ public final class LogSegment {
     private void truncateToPosition(int position, long endOffset, ByteBuffer scratch) throws IOException {
         indexes.truncate(position, endOffset);
         cutAt(position);
-        indexer.restoreAppendState(size, scratch);
+        indexer.restoreAppendState(size, endOffset, scratch);
     }
 
     // ---- indexes of a segment that was there before
+
+    /// No batch of the opened file ends after this offset, so a corrupt one that does stays out of the indexes.
+    public void expectEnd(long offset) {
+        indexer.expectEnd(offset);
+    }
 
     /// Loads the index files; missing or damaged ones are built again from the data.
     ///
@@ -452,7 +457,7 @@ public final class LogSegment {
     /// @param offset where the batch at that position begins
     public void rewindIndexes(int position, long offset, ByteBuffer scratch) throws IOException {
         indexes().truncate(position, offset);
-        indexer.restoreAppendState(position, scratch);
+        indexer.restoreAppendState(position, offset, scratch);
     }
 
     // ---- looking up

@@ -38,7 +38,7 @@ final class SegmentIndexer {
     // Calls of limitUnsavedEntries until it tries again; 0 unless its last write failed.
     private int saveBackoff;
     private int lastBatchPosition = -1;
-    // The checksum of the batch that was appended last, and where that begins; -1 if it is not known.
+    // The checksum of the last batch, and where that begins; -1 if it is not known.
     private int appendedCrc;
     private int appendedPosition = -1;
     // Behind the last batch that is in the indexes.
@@ -46,6 +46,7 @@ final class SegmentIndexer {
     // What the files say of the greatest timestamp before the indexes are loaded, once that was checked.
     private volatile long peekedMaxTimestamp = NOT_PEEKED;
     private volatile boolean unverifiedTime;
+    private volatile long expectedEnd = BaseOffsets.OPEN_END;
 
     /// @param fresh whether the segment is new, so that there is nothing to load
     SegmentIndexer(LogSegment segment, SegmentIndexes indexes, long baseOffset, boolean fresh) {
@@ -141,6 +142,10 @@ final class SegmentIndexer {
         }
     }
 
+    void expectEnd(long offset) {
+        expectedEnd = offset;
+    }
+
     void ensureIndexes() throws IOException {
         if (!indexesLoaded) {
             loadIndexes(ByteBuffer.allocate(LOOKUP_CHUNK));
@@ -163,7 +168,7 @@ final class SegmentIndexer {
         }
         boolean rebuilt = readOrRebuildIndexes(Long.MAX_VALUE, scratch);
         if (!rebuilt) {
-            restoreAppendState(segment.sizeInBytes(), scratch);
+            restoreAppendState(segment.sizeInBytes(), expectedEnd, scratch);
         }
         indexesLoaded = true;
         return rebuilt;
@@ -176,7 +181,7 @@ final class SegmentIndexer {
         }
     }
 
-    /// @return whether they were built, of the batches that begin before the offset
+    /// @return whether they were built, of the batches that end before the offset
     private boolean readOrRebuildIndexes(long offset, ByteBuffer scratch) throws IOException {
         boolean readable = indexes.read(segment.sizeInBytes());
         boolean rebuild = !readable;
@@ -324,33 +329,31 @@ final class SegmentIndexer {
         return position == segment.sizeInBytes() ? Fit.OTHER : Fit.DAMAGED;
     }
 
-    /// @return whether that came to the offset or the end of the segment, with offsets that follow on each other
+    /// @return whether that came to the offset or the end of the segment, with no offset in doubt
     private boolean rebuildIndexes(long offset, ByteBuffer scratch) throws IOException {
         clearIndexes();
-        var header = segment.headers(scratch);
+        int size = segment.sizeInBytes();
+        var walk = new HeaderWalk(segment, size, expectedEnd, scratch);
         int position = 0;
-        long next = baseOffset;
-        while (next != offset
-                && header.moveTo(position, segment.sizeInBytes())
-                && header.baseOffset() >= next
-                && segment.canHold(header.lastOffset())) {
+        while (nextOffset < offset && walk.next() && walk.offsetsKnown() && walk.nextOffset() <= offset) {
+            position = walk.nextPosition();
             index(
-                    header.baseOffset(),
-                    header.lastOffset(),
-                    header.maxTimestamp(),
-                    position,
-                    header.sizeInBytes(),
+                    walk.baseOffset(),
+                    walk.nextOffset() - 1,
+                    walk.maxTimestamp(),
+                    walk.position(),
+                    position - walk.position(),
                     DEFAULT_INTERVAL);
-            position = header.nextPosition();
-            next = header.lastOffset() + 1;
+            appendedPosition = lastBatchPosition;
+            appendedCrc = walk.crc();
         }
         appendTimeEntry();
-        if (offset == Long.MAX_VALUE && position < segment.sizeInBytes()) {
+        if (offset == Long.MAX_VALUE && position < size) {
             // The batches after a wrong offset get no entries, but retention must know their timestamps.
-            restoreAppendState(segment.sizeInBytes(), scratch);
+            restoreAppendState(size, expectedEnd, scratch);
             appendTimeEntry();
         }
-        return next == offset || position == segment.sizeInBytes();
+        return walk.offsetsKnown() && (walk.nextOffset() >= offset || position == size);
     }
 
     void beginRebuild() {
@@ -369,28 +372,32 @@ final class SegmentIndexer {
         nextOffset = baseOffset;
     }
 
-    // Takes the maximum timestamp from the time index, and what the index does not cover from the batches.
-    void restoreAppendState(int end, ByteBuffer scratch) throws IOException {
+    /// Takes the maximum timestamp from the time index, and what the index does not cover from the batches.
+    ///
+    /// @param endOffset the offset after byte `end`, or [BaseOffsets#OPEN_END]
+    void restoreAppendState(int end, long endOffset, ByteBuffer scratch) throws IOException {
         maxTimestamp = indexes.times.lastKey();
         offsetOfMaxTimestamp = indexes.times.count() == 0 ? baseOffset : baseOffset + indexes.times.lastValue();
-        var header = segment.headers(scratch);
-        firstBatchTimestamp = readFirstTimestamp(header, end);
+        firstBatchTimestamp = readFirstTimestamp(segment.headers(scratch), end);
         int indexed = indexes.offsets.count() == 0 ? 0 : indexes.offsets.lastValue();
+        var walk = new HeaderWalk(segment, end, endOffset, scratch);
         // Without a time entry either no record has a time or the entries were lost: look at all batches.
-        int position = indexes.times.count() == 0 ? 0 : indexed;
+        if (indexed > 0 && indexes.times.count() > 0) {
+            walk.from(new LogSegment.IndexEntry(indexed, baseOffset + indexes.offsets.lastKey()));
+        }
         bytesSinceIndexEntry = 0;
         lastBatchPosition = -1;
         nextOffset = baseOffset;
-        while (header.moveTo(position, end)) {
-            lastBatchPosition = position;
-            // A lowered base offset must not pass for a gap, for which the next append would index it.
-            nextOffset = Math.max(nextOffset, header.baseOffset()) + (header.lastOffset() - header.baseOffset()) + 1;
-            if (header.maxTimestamp() > maxTimestamp) {
-                maxTimestamp = header.maxTimestamp();
-                offsetOfMaxTimestamp = header.lastOffset();
+        while (walk.next()) {
+            lastBatchPosition = walk.position();
+            appendedPosition = lastBatchPosition;
+            appendedCrc = walk.crc();
+            nextOffset = walk.nextOffset();
+            if (walk.maxTimestamp() > maxTimestamp) {
+                maxTimestamp = walk.maxTimestamp();
+                offsetOfMaxTimestamp = nextOffset - 1;
             }
-            bytesSinceIndexEntry += position >= indexed ? header.sizeInBytes() : 0;
-            position = header.nextPosition();
+            bytesSinceIndexEntry += walk.position() >= indexed ? walk.nextPosition() - walk.position() : 0;
         }
     }
 
@@ -437,7 +444,8 @@ final class SegmentIndexer {
 
     long offsetBelowTimestamp(long timestamp) throws IOException {
         ensureIndexes();
-        var entry = indexes.timeEntryAtOrBefore(timestamp);
+        // Not the entry of that very timestamp: with a flipped offset, it could name a later batch that has it too.
+        var entry = timestamp > 0 ? indexes.timeEntryAtOrBefore(timestamp - 1) : null;
         return entry != null
                         && fitOf(
                                         new SparseIndex.Entry(entry.timestamp(), relative(entry.lastOffset())),

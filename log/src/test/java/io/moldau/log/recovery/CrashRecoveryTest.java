@@ -409,7 +409,7 @@ class CrashRecoveryTest {
     }
 
     @Test
-    void cutsALastBatchWithAnyByteDamaged() throws Exception {
+    void truncatesALastBatchWithSeveralWrongBitsInAnyByte() throws Exception {
         var fixture = new LogFixture(storage, DIRECTORY, time);
         fixture.append(fixture.batch(3));
         var before = LogFixture.bytes(fixture.log(), 0, 3);
@@ -419,7 +419,7 @@ class CrashRecoveryTest {
 
         for (int at = before.remaining(); at < whole.length; at++) {
             var damaged = whole.clone();
-            damaged[at] ^= 0x10;
+            damaged[at] ^= 0x30;
             storage.overwrite(SEGMENT, damaged);
             var log = fixture.reopen();
             int inBatch = at - before.remaining();

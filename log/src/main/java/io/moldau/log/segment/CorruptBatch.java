@@ -1,4 +1,4 @@
-package io.moldau.log.recovery;
+package io.moldau.log.segment;
 
 import io.moldau.log.storage.LogFile;
 import io.moldau.wire.record.RecordBatch;
@@ -7,9 +7,9 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// Reconstructs what a corrupt batch says about its producer. The checksum locates a single wrong byte, so such an
+/// Reconstructs the header of a corrupt batch. The checksum locates a single wrong byte, so such an
 /// error needs no other replica. Changes no file: the batch is still never served.
-final class CorruptBatch {
+public final class CorruptBatch {
 
     /// Enough for a header, and for a whole transaction marker.
     private static final int PREFIX_BYTES = 256;
@@ -33,22 +33,25 @@ final class CorruptBatch {
 
     /// @param end up to which byte the file counts
     /// @return the header as it was written, with the record of a control batch; null if that is unknown
-    static @Nullable RecordBatch reconstruct(LogFile file, int position, int end) throws IOException {
+    public static @Nullable RecordBatch reconstruct(LogFile file, int position, int end) throws IOException {
         return new CorruptBatch(file, position, end).reconstruct(false);
     }
 
     /// The same for a batch whose successor may be torn.
-    static @Nullable RecordBatch reconstructLastFlushed(LogFile file, int position, int end) throws IOException {
+    public static @Nullable RecordBatch reconstructLastFlushed(LogFile file, int position, int end) throws IOException {
         return new CorruptBatch(file, position, end).reconstruct(true);
     }
 
-    /// The same for a batch that a crash may have torn: null unless one flipped bit is all that is wrong with it.
-    static @Nullable RecordBatch reconstructFlipped(LogFile file, int position, int end) throws IOException {
+    /// The same for a batch after the recovery point: null unless one flipped bit is all that is wrong with it.
+    ///
+    /// @param mayBeTorn whether zeros in it may be the result of a power loss
+    public static @Nullable RecordBatch reconstructFlipped(LogFile file, int position, int end, boolean mayBeTorn)
+            throws IOException {
         var corrupt = new CorruptBatch(file, position, end);
-        RecordBatch batch = corrupt.reconstruct(false);
+        RecordBatch batch = corrupt.reconstruct(true);
         return batch != null
                         && corrupt.flipped >= 0
-                        && !TornWrite.mayExplain(file, position, batch.sizeInBytes(), corrupt.flipped)
+                        && !(mayBeTorn && TornWrite.mayExplain(file, position, batch.sizeInBytes(), corrupt.flipped))
                 ? batch
                 : null;
     }
@@ -71,7 +74,8 @@ final class CorruptBatch {
         for (int shift = 0; shift < Integer.SIZE; shift += Byte.SIZE) {
             for (int change = 1; change <= 0xFF; change++) {
                 int other = length ^ (change << shift);
-                if (fits(other) && syndrome(other) == 0) {
+                boolean possible = nextMayBeTorn && Integer.bitCount(change) == 1 ? isWithinFile(other) : fits(other);
+                if (possible && syndrome(other) == 0) {
                     found(RecordBatch.LENGTH_OFFSET + Integer.BYTES - 1 - shift / Byte.SIZE, change);
                     return batch(other);
                 }

@@ -1,4 +1,4 @@
-package io.moldau.log.recovery;
+package io.moldau.log.segment;
 
 import io.moldau.log.storage.LogFile;
 import java.io.IOException;
