@@ -19,12 +19,14 @@ record LeaderHistory(List<Activation> activations, long appliedIndex) {
     /// A batch in a follower's log.
     ///
     /// @param activationId under which it was written; zero if unknown
-    record Batch(Uuid activationId, long offset) {}
+    /// @param lowestOffset with `highestOffset`, where it can be; they differ if the follower lacks the entry
+    record Batch(Uuid activationId, long lowestOffset, long highestOffset) {}
 
-    /// Whether the leader provably lacks that batch.
+    /// Whether the leader provably lacks that batch, at whichever of its offsets it is.
     boolean lacks(Batch batch) {
-        return new MetadataHistory(TreePVector.from(activations), TreePVector.empty())
-                .excludes(batch.activationId(), batch.offset(), appliedIndex);
+        var history = new MetadataHistory(TreePVector.from(activations), TreePVector.empty());
+        return history.excludes(batch.activationId(), batch.lowestOffset(), appliedIndex)
+                && history.excludes(batch.activationId(), batch.highestOffset(), appliedIndex);
     }
 
     List<Long> toNumbers() {

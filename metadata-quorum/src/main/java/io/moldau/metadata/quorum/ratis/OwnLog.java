@@ -121,12 +121,11 @@ final class OwnLog {
     /// applied, which after a start are all since the snapshot.
     LeaderHistory.Batch lastBatchUpTo(long lastIndex) throws IOException {
         AppliedMetadata.Position position = applied.position();
-        Uuid activation = position.image().history().lastActivationId();
-        long offset = lastAppliedBatch(position.image());
+        LeaderHistory.Batch last = lastAppliedBatch(position.image());
         for (long index = position.index() + 1; index <= lastIndex; index++) {
             LogEntryProto entry = entry(index);
             if (entry != null && entry.hasStateMachineLogEntry()) {
-                offset = index;
+                Uuid activation = last.activationId();
                 for (MetadataRecord record : EntryFormat.decode(
                                 entry.getStateMachineLogEntry().getLogData())
                         .getRecordsList()) {
@@ -135,23 +134,28 @@ final class OwnLog {
                                 record.getNoOp().getActivationsList().getLast().getId());
                     }
                 }
+                last = new LeaderHistory.Batch(activation, index, index);
             }
         }
-        return new LeaderHistory.Batch(activation, offset);
+        return last;
     }
 
     /// An image from a snapshot has the snapshot's index, which may be that of a change of voters or of term.
-    private long lastAppliedBatch(MetadataImage image) throws IOException {
+    private LeaderHistory.Batch lastAppliedBatch(MetadataImage image) throws IOException {
+        Uuid activation = image.history().lastActivationId();
         long index = image.offset();
         for (LogEntryProto entry = entry(index); entry != null; entry = entry(index)) {
             if (entry.hasStateMachineLogEntry()) {
-                return index;
+                return new LeaderHistory.Batch(activation, index, index);
             }
             index--;
         }
-        // Purged. The last activation wrote a batch here or later, so this never claims more than is true.
+        // Purged, or fetched before this controller had a log. The last activation wrote a batch in this range.
         var activations = image.history().activations();
-        return activations.isEmpty() ? index : activations.getLast().previousOffset() + 1;
+        return new LeaderHistory.Batch(
+                activation,
+                activations.isEmpty() ? index : activations.getLast().previousOffset() + 1,
+                index);
     }
 
     /// The incarnation in this log, committed or not; zero if there is none.
