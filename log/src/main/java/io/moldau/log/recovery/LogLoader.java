@@ -184,6 +184,7 @@ public final class LogLoader {
         if (!known.clean() && known.digest() == null) {
             // The process may have been killed between a truncation and its fsync.
             segments.getLast().file().force();
+            namesChanged = true;
         }
         long logStartOffset = logStartOffset();
         if (logStartOffset > endOffset) {
@@ -358,7 +359,7 @@ public final class LogLoader {
     private Walk recover(@Nullable LeaderEpochHistory knownEpochs, GapCheck gaps) throws IOException {
         int first = segments.size() - LogDigest.from(segments, checkFrom()).size();
         var segment = segments.get(first);
-        var start = new SoundEnd.Boundary(0, segment.baseOffset());
+        var start = new Boundary(0, segment.baseOffset());
         if (!abortedAreKnown) {
             // The walk builds it again, also for the part that is not checked.
             segment.resetTransactionIndex();
@@ -414,7 +415,7 @@ public final class LogLoader {
     private void check(int index, int position, Walk walk) throws IOException {
         var segment = segments.get(index);
         int size = segment.sizeInBytes();
-        int soundEnd = new TailScan(scan, segment, endOf(index), known, scratch).scan(position, walk);
+        int soundEnd = new TailScan(scan, segment, endOf(index), known).scan(position, walk);
         bytesScanned += soundEnd - position;
         if (soundEnd < size) {
             refuseIfShort(walk.nextOffset, segment, soundEnd);

@@ -175,10 +175,14 @@ public final class ProducerRecovery {
         ///
         /// @param endOffset the offset after byte `end`
         private void read(LogSegment segment, int end, long endOffset) throws IOException {
-            int position = positionOf(segment, fromOffset, end, endOffset);
-            int live = fromOffset < logStartOffset ? positionOf(segment, logStartOffset, end, endOffset) : position;
+            var first = find(segment, fromOffset, end, endOffset);
+            var firstLive = fromOffset < logStartOffset ? find(segment, logStartOffset, end, endOffset) : first;
+            int position = first.position();
+            int live = firstLive.position();
             BatchScan.Visitor visitor = (batch, at) -> {
-                correctOffset(batch, segment, at, end, endOffset);
+                // The log start can lie within a batch.
+                long expected = at == live ? Math.min(firstLive.offset(), nextOffset) : nextOffset;
+                correctOffset(batch, expected, segment, at, end, endOffset);
                 note(segment, batch);
                 return true;
             };
@@ -201,30 +205,32 @@ public final class ProducerRecovery {
             }
         }
 
-        private int positionOf(LogSegment segment, long offset, int end, long endOffset) throws IOException {
+        private Boundary find(LogSegment segment, long offset, int end, long endOffset) throws IOException {
             if (offset >= endOffset) {
-                return end;
+                return new Boundary(end, endOffset);
             }
             if (offset <= segment.baseOffset()) {
-                return 0;
+                return new Boundary(0, segment.baseOffset());
             }
             if (offset >= logStartOffset && finder != BatchFinder.NONE) {
                 // A corrupt offset could otherwise have a batch applied again that the snapshot already counts.
-                return finder.find(segment, offset, end, endOffset).position();
+                var found = finder.find(segment, offset, end, endOffset);
+                return new Boundary(found.position(), found.firstOffset());
             }
             int position = segment.positionOf(offset, end, scratch);
-            return position >= 0 ? position : end;
+            return new Boundary(position >= 0 ? position : end, offset);
         }
 
         /// No checksum covers the offset. It is known where the batch exactly fills the range between its neighbours.
-        private void correctOffset(RecordBatch batch, LogSegment segment, int position, int end, long endOffset)
+        private void correctOffset(
+                RecordBatch batch, long expected, LogSegment segment, int position, int end, long endOffset)
                 throws IOException {
-            if (batch.baseOffset() != nextOffset) {
+            if (batch.baseOffset() != expected) {
                 var header = new BatchHeader(segment.file(), scratch);
                 int next = position + batch.sizeInBytes();
                 long following = next == end ? endOffset : header.moveTo(next, end) ? header.baseOffset() : -1;
-                if (following == nextOffset + batch.lastOffsetDelta() + 1) {
-                    batch.setBaseOffset(nextOffset);
+                if (following == expected + batch.lastOffsetDelta() + 1) {
+                    batch.setBaseOffset(expected);
                 }
             }
         }

@@ -15,9 +15,6 @@ import org.jspecify.annotations.Nullable;
 /// neither move the log's end nor have later batches truncated. Used by one thread.
 final class SoundEnd {
 
-    /// A byte of a segment between two batches, and the offset that the next batch follows on.
-    record Boundary(int position, long offset) {}
-
     private final LogSegment segment;
     private final boolean isLast;
     private final OpeningState known;
