@@ -49,11 +49,6 @@ final class BatchWriter {
         return batch.hasProducerId() && batch.isControl() ? ControlBatches.marker(batch) : null;
     }
 
-    /// See [LogEpochs#leaderAppends].
-    void leaderAppends(int leaderEpoch) {
-        epochs.leaderAppends(leaderEpoch);
-    }
-
     /// Writes a region of the buffer, whose position and limit stay as they are.
     void write(LogSegment active, ByteBuffer buffer, int position, int size) throws IOException {
         prepareAbortIndex(active, buffer, position, size);

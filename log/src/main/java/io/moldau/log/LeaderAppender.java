@@ -63,7 +63,6 @@ final class LeaderAppender {
         content.lock();
         try {
             content.ensureOpen();
-            writer.leaderAppends(leaderEpoch);
             return append(records, new AppendContext(leaderEpoch, origin, transaction, nowMs));
         } catch (IOException e) {
             throw home.unlessFull(e);

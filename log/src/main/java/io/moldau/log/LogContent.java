@@ -412,6 +412,12 @@ final class LogContent {
     void beginEpoch(int leaderEpoch) {
         lock();
         try {
+            if (leaderEpoch < state.view().latestEpoch() && mayHaveFlippedLatestEpoch()) {
+                // No record can be newer than its leader. Followers would truncate their intact copy of that batch.
+                epochs.correctLatest(leaderEpoch);
+                home.noteUnsaved();
+                publishSame();
+            }
             var current = state;
             if (leaderEpoch <= current.view().latestEpoch()) {
                 return;
@@ -431,6 +437,20 @@ final class LogContent {
         } finally {
             unlock();
         }
+    }
+
+    /// Two batches would confirm it.
+    private boolean mayHaveFlippedLatestEpoch() throws IOException {
+        ensureOpen();
+        long start = epochs.history().startOffsetOf(epochs.history().latestEpoch());
+        int index = start < 0 ? -1 : state.floor(start);
+        if (index < 0 || start == state.view().logEndOffset()) {
+            // Its batch may have been deleted.
+            return start == state.view().logStartOffset();
+        }
+        var header = state.segments()[index].headers(environment.scratch().get());
+        return state.segments()[index].positionOf(start, state.sizeOf(index), header) >= 0
+                && header.lastOffset() + 1 == state.view().logEndOffset();
     }
 
     /// See [PartitionLog#knowsRecordEpochs].

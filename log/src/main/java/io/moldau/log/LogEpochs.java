@@ -108,11 +108,9 @@ final class LogEpochs {
         change(history.assign(epoch, startOffset));
     }
 
-    /// No record can have a later epoch than that of the leader that appends.
-    void leaderAppends(int leaderEpoch) {
-        if (leaderEpoch < history.latestEpoch()) {
-            change(history.withLatestAtMost(leaderEpoch));
-        }
+    /// See [LeaderEpochHistory#withLatestAtMost].
+    void correctLatest(int leaderEpoch) {
+        change(history.withLatestAtMost(leaderEpoch));
     }
 
     /// The log ends there; epochs that begin there or behind are forgotten.

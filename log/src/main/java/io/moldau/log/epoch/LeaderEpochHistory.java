@@ -85,10 +85,15 @@ public final class LeaderEpochHistory {
     /// the last batch of a log.
     public LeaderEpochHistory withLatestAtMost(int leaderEpoch) {
         int last = epochs.length - 1;
-        int corrected = latestEpoch() ^ Integer.highestOneBit(latestEpoch() & ~leaderEpoch);
-        return latestEpoch() <= leaderEpoch || corrected > leaderEpoch || (last > 0 && corrected < epochs[last - 1])
-                ? this
-                : slice(0, last).assign(corrected, startOffsets[last]);
+        int previous = last > 0 ? epochs[last - 1] : 0;
+        // The lowest that fits, since most batches have the epoch of the one before.
+        for (int bit = Integer.highestOneBit(latestEpoch()); latestEpoch() > leaderEpoch && bit > 0; bit >>= 1) {
+            int corrected = latestEpoch() & ~bit;
+            if (corrected >= previous && corrected <= leaderEpoch) {
+                return slice(0, last).assign(corrected, startOffsets[last]);
+            }
+        }
+        return this;
     }
 
     /// The epochs of both histories of one log, each with the earlier of its starts.

@@ -5,7 +5,6 @@ import io.moldau.log.segment.CorruptBatch;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,17 +19,15 @@ final class TailScan {
     private final LogSegment segment;
     private final BaseOffsets offsets;
     private final long logStartOffset;
-
-    /// Only a failure of the machine leaves zeros in a batch.
-    private final boolean mayBeTorn;
+    private final boolean mayHaveGaps;
 
     /// @param endOffset where the next segment begins, or [BaseOffsets#OPEN_END]
-    TailScan(BatchScan scan, LogSegment segment, long endOffset, OpeningState known, ByteBuffer scratch) {
+    TailScan(BatchScan scan, LogSegment segment, long endOffset, OpeningState known) {
         this.scan = scan;
         this.segment = segment;
-        this.offsets = new BaseOffsets(segment, segment.sizeInBytes(), endOffset, known.mayHaveGaps(), scratch);
+        this.offsets = new BaseOffsets(segment, segment.sizeInBytes(), endOffset, known.mayHaveGaps());
         this.logStartOffset = known.logStartOffset();
-        this.mayBeTorn = !known.complete();
+        this.mayHaveGaps = known.mayHaveGaps();
     }
 
     /// Takes the batches in order.
@@ -47,8 +44,7 @@ final class TailScan {
         int at = position;
         while (true) {
             at = scan.scan(segment, at, size, true, (batch, start) -> visit(batch, start, reader));
-            RecordBatch corrupt =
-                    at < size ? CorruptBatch.reconstructFlipped(segment.file(), at, size, mayBeTorn) : null;
+            RecordBatch corrupt = at < size ? CorruptBatch.reconstructFlipped(segment.file(), at, size) : null;
             if (corrupt == null || isDeletedEnd(corrupt, at) || !visit(corrupt, at, reader)) {
                 return at;
             }
@@ -71,10 +67,10 @@ final class TailScan {
             return false;
         }
         if (offset != batch.baseOffset()) {
-            // Zeros at the start of a batch can hide any offset, so only the next batch shows which it was.
+            // A power loss can zero the start of a batch, which hides its offset. Any log may have gaps after one.
             int intactBytes = Long.numberOfTrailingZeros(offset ^ batch.baseOffset()) / Byte.SIZE;
             boolean beginsWithZeros = batch.baseOffset() >>> (intactBytes * Byte.SIZE) == 0;
-            if (mayBeTorn && beginsWithZeros && !offsets.isAt(nextPosition, offset + count)) {
+            if (mayHaveGaps && beginsWithZeros) {
                 return false;
             }
             report(position);

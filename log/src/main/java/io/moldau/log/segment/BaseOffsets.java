@@ -14,6 +14,10 @@ public final class BaseOffsets {
     public static final long OPEN_END = Long.MAX_VALUE;
 
     private static final int NO_FIT = -1;
+    private static final int NO_GAPS = 2;
+
+    /// Small batches with many gaps share a read.
+    private static final int CHUNK_BYTES = 2 << 10;
 
     private record Span(long offset, long count) {
         long end() {
@@ -25,16 +29,16 @@ public final class BaseOffsets {
     private final int end;
     private final long endOffset;
     private final boolean mayHaveGaps;
-    private final ByteBuffer scratch;
+    private final BatchHeader header;
 
     /// @param end up to which byte the segment counts
     /// @param endOffset the offset after that byte, or [#OPEN_END]
-    public BaseOffsets(LogSegment segment, int end, long endOffset, boolean mayHaveGaps, ByteBuffer scratch) {
+    public BaseOffsets(LogSegment segment, int end, long endOffset, boolean mayHaveGaps) {
         this.segment = segment;
         this.end = end;
         this.endOffset = endOffset;
         this.mayHaveGaps = mayHaveGaps;
-        this.scratch = scratch;
+        this.header = segment.headers(ByteBuffer.allocate(CHUNK_BYTES));
     }
 
     /// The offset with which a batch was written, or [#UNKNOWN].
@@ -48,7 +52,6 @@ public final class BaseOffsets {
             return stated;
         }
         var batch = new Span(stated, count);
-        var header = segment.headers(scratch);
         boolean hasNext = header.moveTo(nextPosition, end);
         Span next = hasNext
                 ? new Span(header.baseOffset(), header.lastOffset() - header.baseOffset() + 1)
@@ -60,16 +63,11 @@ public final class BaseOffsets {
         if (fit(previousEnd, batch, next.offset()) != NO_FIT) {
             return stated;
         }
-        long third = hasNext && next.count() > 0 ? offsetAt(header, header.nextPosition()) : OPEN_END;
+        long third = next.count() > 0 ? offsetAt(header.nextPosition()) : OPEN_END;
         return likeliest(previousEnd, batch, next, third);
     }
 
-    /// Whether the next batch, or the end, is at that byte and offset.
-    public boolean isAt(int position, long offset) throws IOException {
-        return offsetAt(segment.headers(scratch), position) == offset;
-    }
-
-    private long offsetAt(BatchHeader header, int position) throws IOException {
+    private long offsetAt(int position) throws IOException {
         return header.moveTo(position, end) ? header.baseOffset() : position == end ? endOffset : OPEN_END;
     }
 
@@ -97,12 +95,21 @@ public final class BaseOffsets {
         if (candidates == 0 || (candidates > 1 && ifBatchFlipped == 0 && next.offset() == OPEN_END)) {
             return nextMayBeFlipped ? batch.offset() : UNKNOWN;
         }
-        // Before a third batch, both then count as corrupt. A guess for this one could have the index confirm the
-        // other.
+        // A torn write can have zeroed the first bytes of the next offset.
+        if (nextMayBeFlipped
+                && ifBatchFlipped < NO_GAPS
+                && leadingZeroBytes(next.offset()) > leadingZeroBytes(batch.end())) {
+            return batch.offset();
+        }
+        // Before a third batch, both stay suspects. A guess for this one could have the index confirm the other.
         if (ifNextFlipped > ifBatchFlipped || (ifNextFlipped != NO_FIT && third != OPEN_END)) {
             return batch.offset();
         }
         return ifNextFlipped == ifBatchFlipped ? UNKNOWN : corrected;
+    }
+
+    private static int leadingZeroBytes(long offset) {
+        return Long.numberOfLeadingZeros(offset) / Byte.SIZE;
     }
 
     /// On how many sides the batch has no gap, or [#NO_FIT].

@@ -109,10 +109,14 @@ public final class BatchHeader {
         return new RecordBatch().wrapHeader(chunk, at);
     }
 
+    boolean hasRecordsInMemory() {
+        return sizeInBytes() <= chunk.limit() - at;
+    }
+
     /// Reads the records too, unless they came with the header.
     boolean isCrcValid() throws IOException {
         int size = sizeInBytes();
-        return size <= chunk.limit() - at
+        return hasRecordsInMemory()
                 ? RecordBatch.at(chunk.slice(at, size)).isCrcValid()
                 : FilePayload.isCrcValid(file::read, position, size);
     }

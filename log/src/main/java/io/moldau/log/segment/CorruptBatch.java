@@ -8,7 +8,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /// Reconstructs the header of a corrupt batch. The checksum locates a single wrong byte, so such an
-/// error needs no other replica. Changes no file: the batch is still never served.
+/// error needs no other replica. Changes no file.
 public final class CorruptBatch {
 
     /// Enough for a header, and for a whole transaction marker.
@@ -24,6 +24,8 @@ public final class CorruptBatch {
 
     /// The index in the batch of its only wrong bit's byte; -1 if more is wrong.
     private int flipped = -1;
+
+    private int flippedBits;
 
     private CorruptBatch(LogFile file, int position, int end) {
         this.file = file;
@@ -42,22 +44,30 @@ public final class CorruptBatch {
         return new CorruptBatch(file, position, end).reconstruct(true);
     }
 
-    /// The same for a batch after the recovery point: null unless one flipped bit is all that is wrong with it.
-    ///
-    /// @param mayBeTorn whether zeros in it may be the result of a power loss
-    public static @Nullable RecordBatch reconstructFlipped(LogFile file, int position, int end, boolean mayBeTorn)
-            throws IOException {
+    /// The same for a batch after the recovery point: null unless one flipped bit is all that is wrong with it. Zeros
+    /// that a crash has left can look like that by chance, once in 500 batches of 1 MB.
+    public static @Nullable RecordBatch reconstructFlipped(LogFile file, int position, int end) throws IOException {
         var corrupt = new CorruptBatch(file, position, end);
         RecordBatch batch = corrupt.reconstruct(true);
         return batch != null
                         && corrupt.flipped >= 0
-                        && !(mayBeTorn && TornWrite.mayExplain(file, position, batch.sizeInBytes(), corrupt.flipped))
+                        && !TornWrite.mayExplain(file, position, batch.sizeInBytes(), corrupt.flipped)
                 ? batch
                 : null;
     }
 
+    /// The index in the batch of its only wrong bit; -1 if more is wrong, or a sector may have been zeroed.
+    public static long flippedBit(LogFile file, int position, int end) throws IOException {
+        var corrupt = new CorruptBatch(file, position, end);
+        RecordBatch batch = corrupt.reconstruct(false);
+        return batch == null || corrupt.flipped < 0 || TornWrite.hasZeroSector(file, position, batch.sizeInBytes())
+                ? -1
+                : (long) corrupt.flipped * Byte.SIZE + Integer.numberOfTrailingZeros(corrupt.flippedBits) % Byte.SIZE;
+    }
+
     private void found(int index, int wrongBits) {
         flipped = Integer.bitCount(wrongBits) == 1 ? index : -1;
+        flippedBits = wrongBits;
     }
 
     private @Nullable RecordBatch reconstruct(boolean nextMayBeTorn) throws IOException {
@@ -71,7 +81,8 @@ public final class CorruptBatch {
         if (fits && correctChecksummedByte(length, wrongMagic)) {
             return batch(length);
         }
-        for (int shift = 0; shift < Integer.SIZE; shift += Byte.SIZE) {
+        boolean lengthIsRight = flipped >= 0 && fits(length);
+        for (int shift = 0; shift < Integer.SIZE && !lengthIsRight; shift += Byte.SIZE) {
             for (int change = 1; change <= 0xFF; change++) {
                 int other = length ^ (change << shift);
                 boolean possible = nextMayBeTorn && Integer.bitCount(change) == 1 ? isWithinFile(other) : fits(other);

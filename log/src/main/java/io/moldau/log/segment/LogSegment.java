@@ -393,7 +393,7 @@ public final class LogSegment {
     private void truncateToPosition(int position, long endOffset, ByteBuffer scratch) throws IOException {
         indexes.truncate(position, endOffset);
         cutAt(position);
-        indexer.restoreAppendState(size, endOffset, scratch);
+        indexer.restoreAppendState(size, endOffset, true, scratch);
     }
 
     // ---- indexes of a segment that was there before
@@ -457,7 +457,7 @@ public final class LogSegment {
     /// @param offset where the batch at that position begins
     public void rewindIndexes(int position, long offset, ByteBuffer scratch) throws IOException {
         indexes().truncate(position, offset);
-        indexer.restoreAppendState(position, offset, scratch);
+        indexer.restoreAppendState(position, offset, true, scratch);
     }
 
     // ---- looking up

@@ -23,6 +23,7 @@ final class SegmentIndexer {
     // For an index that is built again long after the setting it was made with.
     private static final int DEFAULT_INTERVAL = 4096;
     private static final int REBUILD_ABOVE = 1 << 20;
+    private static final int MAX_STEP_BACK_BYTES = 64 << 10;
     private static final long NOT_PEEKED = Long.MIN_VALUE;
 
     private final LogSegment segment;
@@ -168,7 +169,7 @@ final class SegmentIndexer {
         }
         boolean rebuilt = readOrRebuildIndexes(Long.MAX_VALUE, scratch);
         if (!rebuilt) {
-            restoreAppendState(segment.sizeInBytes(), expectedEnd, scratch);
+            restoreAppendState(segment.sizeInBytes(), expectedEnd, false, scratch);
         }
         indexesLoaded = true;
         return rebuilt;
@@ -333,7 +334,9 @@ final class SegmentIndexer {
     private boolean rebuildIndexes(long offset, ByteBuffer scratch) throws IOException {
         clearIndexes();
         int size = segment.sizeInBytes();
-        var walk = new HeaderWalk(segment, size, expectedEnd, scratch);
+        // After a crash, missing index files are usual, and the part without them is small.
+        var walk =
+                new HeaderWalk(segment, size, expectedEnd, scratch).verifyingFrom(offset == Long.MAX_VALUE ? size : 0);
         int position = 0;
         while (nextOffset < offset && walk.next() && walk.offsetsKnown() && walk.nextOffset() <= offset) {
             position = walk.nextPosition();
@@ -350,7 +353,7 @@ final class SegmentIndexer {
         appendTimeEntry();
         if (offset == Long.MAX_VALUE && position < size) {
             // The batches after a wrong offset get no entries, but retention must know their timestamps.
-            restoreAppendState(size, expectedEnd, scratch);
+            restoreAppendState(size, expectedEnd, false, scratch);
             appendTimeEntry();
         }
         return walk.offsetsKnown() && (walk.nextOffset() >= offset || position == size);
@@ -375,12 +378,13 @@ final class SegmentIndexer {
     /// Takes the maximum timestamp from the time index, and what the index does not cover from the batches.
     ///
     /// @param endOffset the offset after byte `end`, or [BaseOffsets#OPEN_END]
-    void restoreAppendState(int end, long endOffset, ByteBuffer scratch) throws IOException {
+    /// @param verify whether the time index may lack the last batches, and so cannot confirm their timestamps
+    void restoreAppendState(int end, long endOffset, boolean verify, ByteBuffer scratch) throws IOException {
         maxTimestamp = indexes.times.lastKey();
         offsetOfMaxTimestamp = indexes.times.count() == 0 ? baseOffset : baseOffset + indexes.times.lastValue();
         firstBatchTimestamp = readFirstTimestamp(segment.headers(scratch), end);
         int indexed = indexes.offsets.count() == 0 ? 0 : indexes.offsets.lastValue();
-        var walk = new HeaderWalk(segment, end, endOffset, scratch);
+        var walk = new HeaderWalk(segment, end, endOffset, scratch).verifyingFrom(verify ? indexed : end);
         // Without a time entry either no record has a time or the entries were lost: look at all batches.
         if (indexed > 0 && indexes.times.count() > 0) {
             walk.from(new LogSegment.IndexEntry(indexed, baseOffset + indexes.offsets.lastKey()));
@@ -444,8 +448,13 @@ final class SegmentIndexer {
 
     long offsetBelowTimestamp(long timestamp) throws IOException {
         ensureIndexes();
-        // Not the entry of that very timestamp: with a flipped offset, it could name a later batch that has it too.
-        var entry = timestamp > 0 ? indexes.timeEntryAtOrBefore(timestamp - 1) : null;
+        var entry = indexes.timeEntryAtOrBefore(timestamp);
+        if (entry != null && entry.timestamp() == timestamp) {
+            // With a flipped offset, the entry could name a later batch of the same timestamp.
+            var previous = indexes.timeEntryAtOrBefore(timestamp - 1);
+            int from = previous == null ? 0 : indexes.positionAtOrBefore(previous.lastOffset());
+            entry = indexes.positionAtOrBefore(entry.lastOffset()) - from <= MAX_STEP_BACK_BYTES ? previous : entry;
+        }
         return entry != null
                         && fitOf(
                                         new SparseIndex.Entry(entry.timestamp(), relative(entry.lastOffset())),

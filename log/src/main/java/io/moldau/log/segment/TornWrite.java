@@ -1,6 +1,7 @@
 package io.moldau.log.segment;
 
 import io.moldau.log.storage.LogFile;
+import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -10,23 +11,46 @@ final class TornWrite {
 
     private static final int SECTOR_BYTES = 512;
 
+    /// Intact batches end with a few zeros too, such as the count of headers.
+    private static final int USUAL_FINAL_ZEROS = 8;
+
+    /// The lengths of a batch's runs of zeros.
+    private record Zeros(int initial, int longest, int last) {}
+
     private TornWrite() {}
 
     /// @param wrongByte its index in the batch
     static boolean mayExplain(LogFile file, int position, int size, int wrongByte) throws IOException {
-        var chunk = ByteBuffer.allocate(64 << 10);
-        int zeros = 0;
+        Zeros zeros = zeros(file, position, size);
+        return zeros.longest() >= SECTOR_BYTES
+                || wrongByte < zeros.initial()
+                || wrongByte >= size - zeros.last()
+                // A lost sector would have taken the next header too.
+                || (zeros.last() > USUAL_FINAL_ZEROS && !hasHeaderAt(file, (long) position + size));
+    }
+
+    static boolean hasZeroSector(LogFile file, int position, int size) throws IOException {
+        return zeros(file, position, size).longest() >= SECTOR_BYTES;
+    }
+
+    private static Zeros zeros(LogFile file, int position, int size) throws IOException {
+        var chunk = ByteBuffer.allocate(Math.min(size, 64 << 10));
+        int initial = 0;
+        int longest = 0;
+        int run = 0;
         for (int from = 0; from < size; from += chunk.capacity()) {
             file.read(chunk.clear().limit(Math.min(chunk.capacity(), size - from)), (long) position + from);
             for (int i = 0; i < chunk.limit(); i++) {
-                int index = from + i;
-                zeros = chunk.get(i) == 0 ? zeros + 1 : 0;
-                boolean isAtAnEnd = zeros == index + 1 || index == size - 1;
-                if (zeros >= SECTOR_BYTES || (isAtAnEnd && index >= wrongByte && index - zeros < wrongByte)) {
-                    return true;
-                }
+                run = chunk.get(i) == 0 ? run + 1 : 0;
+                initial = run == from + i + 1 ? run : initial;
+                longest = Math.max(longest, run);
             }
         }
-        return false;
+        return new Zeros(initial, longest, run);
+    }
+
+    private static boolean hasHeaderAt(LogFile file, long position) throws IOException {
+        var magic = ByteBuffer.allocate(1);
+        return file.read(magic, position + RecordBatch.MAGIC_OFFSET) == 1 && magic.get(0) == RecordBatch.MAGIC_V2;
     }
 }

@@ -235,17 +235,9 @@ class CorruptFlushedBatchTest {
                 Arrays.fill(torn, from, from + zeros, (byte) 0);
                 storage.overwrite(SEGMENT, torn);
 
-                // If only the base offset is zero, the batches on both sides show what it was.
-                boolean isWhole = Arrays.equals(
-                        torn,
-                        2 * batchBytes + Long.BYTES,
-                        torn.length,
-                        intact,
-                        2 * batchBytes + Long.BYTES,
-                        torn.length);
                 assertThat(fixture.reopen().logEndOffset())
                         .as("%d zeros from byte %d", zeros, from)
-                        .isEqualTo(isWhole ? 5 : 2);
+                        .isEqualTo(Arrays.equals(torn, intact) ? 5 : 2);
             }
         }
     }

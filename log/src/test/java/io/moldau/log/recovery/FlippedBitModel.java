@@ -46,6 +46,8 @@ final class FlippedBitModel {
     private long recoveryPoint;
     private boolean mustMoveRecoveryPoint;
     private boolean flipped;
+    private boolean offsetFlipped;
+    private boolean truncated;
     private boolean mayHaveGaps;
 
     FlippedBitModel(long seed) {
@@ -85,7 +87,8 @@ final class FlippedBitModel {
             case 8, 9 -> flush(log, "flushRecords", log::flushRecords);
             case 10 -> stop();
             case 11, 12 -> crash(false);
-            case 13 -> crash(true);
+            // Only the index or the journal shows such a flipped offset, and a power loss can take both.
+            case 13 -> crash(!(flipped && offsetFlipped && (compacted || truncated)));
             case 14 -> truncate(log);
             case 15 -> compact(log);
             case 16, 17 -> flip(false);
@@ -149,6 +152,7 @@ final class FlippedBitModel {
             return;
         }
         run("truncate to " + offset, () -> log.truncateTo(offset));
+        truncated = true;
         long end = Math.max(start, expected.endBelow(offset));
         if (flipped) {
             // A follower fetches a corrupt batch at its end again.
@@ -231,7 +235,7 @@ final class FlippedBitModel {
         index -= index == RecordBatch.MAGIC_OFFSET - 1 ? 1 : 0;
         int bit = random.nextInt(Byte.SIZE);
         if (place.batch().nextOffset() >= recoveryPoint && mayLookLikeNoFlip(place.batch(), index)) {
-            if (stopped && (mayHaveGaps)) {
+            if (stopped && (mayHaveGaps || index >= Long.BYTES)) {
                 return;
             }
             if (!stopped) {
@@ -243,16 +247,17 @@ final class FlippedBitModel {
                 SegmentFiles.path(FOLDER, place.segment(), SegmentFiles.LOG), 8L * (place.position() + index) + bit);
         history.add("FLIP byte " + index + " bit " + bit + " of batch "
                 + place.batch().baseOffset());
+        offsetFlipped = index >= Integer.BYTES && index < Long.BYTES;
+        truncated = false;
         flipped = true;
     }
 
     /// After the recovery point, nothing distinguishes such a flip from a compaction gap or from a torn write.
     private static boolean mayLookLikeNoFlip(RecordBatch batch, int index) {
-        return (index >= Integer.BYTES && index < Long.BYTES)
-                || index >= batch.sizeInBytes() - 2
-                || batch.records(DecompressionLimits.DEFAULT).stream()
-                        .anyMatch(it -> it.value() instanceof ByteBuffer value
-                                && value.equals(ByteBuffer.allocate(value.remaining())));
+        boolean hasZeros = batch.records(DecompressionLimits.DEFAULT).stream()
+                .anyMatch(it ->
+                        it.value() instanceof ByteBuffer value && value.equals(ByteBuffer.allocate(value.remaining())));
+        return index < Long.BYTES ? index >= Integer.BYTES : hasZeros || index >= batch.sizeInBytes() - Short.BYTES;
     }
 
     private void moveRecoveryPoint() {
@@ -307,7 +312,7 @@ final class FlippedBitModel {
         }
         if (flipped && log.leaderEpochs().latestEpoch() > epoch) {
             // Only the leader knows that the last batch cannot have such an epoch.
-            append(log, false);
+            run("lead", () -> log.beginEpoch(++epoch));
         }
         if (!flipped || random.nextBoolean()) {
             history.add("read");

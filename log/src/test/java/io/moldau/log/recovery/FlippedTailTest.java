@@ -2,6 +2,7 @@ package io.moldau.log.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.log.AbortedTransaction;
 import io.moldau.log.LogConfig;
 import io.moldau.log.LogFixture;
 import io.moldau.log.PartitionLog;
@@ -15,6 +16,7 @@ import io.moldau.log.storage.SimulatedStorage.Unforced;
 import io.moldau.testing.MockTime;
 import io.moldau.testing.StagesFaults;
 import io.moldau.wire.record.BatchBuilder;
+import io.moldau.wire.record.ControlRecord;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -114,8 +116,55 @@ class FlippedTailTest {
         assertThat(fixture.reopen().logEndOffset()).isEqualTo(2);
     }
 
+    /// The checksum of a large torn batch can point to one bit by chance. Here a real flip stands for that.
     @ParameterizedTest
-    @CsvSource({"1, 2", "2, 2", "2, 3", "3, 7"})
+    @ValueSource(ints = {9, 200})
+    void aLastBatchThatEndsWithZerosCountsAsTornWhateverItsChecksumSays(int zeros) throws IOException {
+        fetch(1, 0);
+        fixture.append(new BatchBuilder()
+                .append(time.milliseconds(), new byte[1], new byte[zeros - 1])
+                .build());
+        flip(1, RecordBatch.HEADER_SIZE, 0);
+
+        assertThat(kill().logEndOffset()).isEqualTo(1);
+    }
+
+    @Test
+    void aTornOffsetIsNotGuessed() throws IOException {
+        fetch(1, 0, 1, 8, 9);
+        flip(2, LAST_OFFSET_BYTE, 3);
+
+        assertThat(kill().logEndOffset()).isEqualTo(2);
+    }
+
+    @Test
+    void aBatchWithATornOffsetIsNoEvidenceAgainstTheOneBefore() throws IOException {
+        fetch(1, 2, 300, 301);
+        flip(2, LAST_OFFSET_BYTE - 1, 0);
+
+        assertThat(kill().logEndOffset()).isEqualTo(301);
+    }
+
+    @Test
+    void rebuildingTheEpochsAndLoadingTheIndexesReadNoLargeBatch() throws IOException {
+        int valueBytes = 500_000;
+        for (int i = 0; i < 8; i++) {
+            fixture.append(new BatchBuilder()
+                    .append(time.milliseconds(), new byte[1], new byte[valueBytes])
+                    .build());
+        }
+        fixture.dirs().close();
+        disk.delete(DIRECTORY.resolve("topic-0/leader-epoch-checkpoint"));
+        long before = disk.bytesRead();
+
+        fixture.reopen().open();
+
+        assertThat(log().leaderEpochs().latestEpoch()).isEqualTo(LogFixture.EPOCH);
+        assertThat(disk.bytesRead() - before).isLessThan(valueBytes);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 2", "2, 2", "3, 7"})
     void aFlippedOffsetBesideAGapCostsNoLaterBatch(int batch, int bit) throws IOException {
         fetch(1, 0, 1, 8, 9, 12, 13);
         flip(batch, LAST_OFFSET_BYTE, bit);
@@ -232,16 +281,16 @@ class FlippedTailTest {
         assertThat(kill().leaderEpochs().entries()).containsExactly(new Entry(1, 0));
     }
 
-    @Test
-    void aLeaderCorrectsALastEpochThatIsAboveItsOwn() throws IOException {
-        fetch(1, 0, 1);
-        flip(1, LAST_EPOCH_BYTE, 6);
+    @ParameterizedTest
+    @ValueSource(ints = {4, 5, 6})
+    void aLeaderCorrectsALastEpochThatIsAboveItsOwn(int leaderEpoch) throws IOException {
+        fetch(3, 0, 1);
+        flip(1, LAST_EPOCH_BYTE, 2);
         var log = kill();
 
-        log.beginEpoch(2);
-        log.appendAsLeader(batch(2), 2, AppendOrigin.CLIENT, time.milliseconds());
+        log.beginEpoch(leaderEpoch);
 
-        assertThat(log.leaderEpochs().entries()).containsExactly(new Entry(1, 0), new Entry(2, 2));
+        assertThat(log.leaderEpochs().entries()).containsExactly(new Entry(3, 0), new Entry(leaderEpoch, 2));
     }
 
     @Test
@@ -250,10 +299,48 @@ class FlippedTailTest {
         flip(1, LAST_EPOCH_BYTE, 6);
         kill();
         moveRecoveryPoint();
-        log().appendAsLeader(batch(2), 1, AppendOrigin.CLIENT, time.milliseconds());
-        log().appendAsLeader(batch(3), 2, AppendOrigin.CLIENT, time.milliseconds());
+        log().beginEpoch(2);
+        log().appendAsLeader(batch(2), 2, AppendOrigin.CLIENT, time.milliseconds());
+        log().appendAsLeader(batch(3), 3, AppendOrigin.CLIENT, time.milliseconds());
 
-        assertThat(kill().leaderEpochs().entries()).containsExactly(new Entry(1, 0), new Entry(2, 3));
+        assertThat(kill().leaderEpochs().entries()).containsExactly(new Entry(1, 0), new Entry(2, 2), new Entry(3, 3));
+    }
+
+    @Test
+    void aLeaderCorrectsTheEpochOfADeletedLastBatch() throws IOException {
+        fetch(1, 0);
+        log().setHighWatermark(1);
+        log().advanceLogStartOffset(1);
+        flip(0, LAST_EPOCH_BYTE, 6);
+        var log = kill();
+
+        log.beginEpoch(2);
+
+        assertThat(log.leaderEpochs().entries()).containsExactly(new Entry(2, 1));
+    }
+
+    @Test
+    void aLeaderDoesNotChangeAnEpochThatTwoBatchesHave() {
+        fetch(3, 0, 1);
+
+        log().beginEpoch(2);
+
+        assertThat(log().leaderEpochs().entries()).containsExactly(new Entry(3, 0));
+    }
+
+    @Test
+    void anAbortedTransactionThatHoldsTheLogStartStaysHidden() throws IOException {
+        fixture.config(LogConfig.DEFAULTS);
+        fixture.append(fixture.producerBatch(7, 0, 0, 3, true));
+        moveRecoveryPoint();
+        flip(0, LAST_OFFSET_BYTE - 1, 3);
+        log().setHighWatermark(3);
+        log().advanceLogStartOffset(1);
+        var abort = ControlRecord.endTransactionBatch(
+                7, (short) 0, time.milliseconds(), new ControlRecord.EndTransaction(false, 0));
+        log().appendAsLeader(abort, LogFixture.EPOCH, AppendOrigin.TRANSACTION_MARKER, time.milliseconds());
+
+        assertThat(kill().abortedTransactions(1, 4)).containsExactly(new AbortedTransaction(7, 0));
     }
 
     @Test
