@@ -40,14 +40,17 @@ final class CorruptHeader {
         } else if (!contradictsIndex(segment, batch, range)) {
             return null;
         }
+        return belongsInto(range, batch, epochs) ? header : null;
+    }
+
+    /// Whether the fields that no checksum covers are possible there.
+    static boolean belongsInto(Damage range, RecordBatch batch, LeaderEpochHistory epochs) {
         // By the last offset, since the history begins at the log start, which can lie within the batch.
         int epoch = epochs.epochForOffset(batch.lastOffset());
         boolean deleted = epochs.epochForOffset(range.toOffset()) >= 0 && batch.partitionLeaderEpoch() >= 0;
         return batch.magic() == RecordBatch.MAGIC_V2
-                        && fits(batch, batch.baseOffset(), range)
-                        && (epoch >= 0 ? epoch == batch.partitionLeaderEpoch() : deleted)
-                ? header
-                : null;
+                && fits(batch, batch.baseOffset(), range)
+                && (epoch >= 0 ? epoch == batch.partitionLeaderEpoch() : deleted);
     }
 
     private static boolean fits(RecordBatch batch, long baseOffset, Damage range) {

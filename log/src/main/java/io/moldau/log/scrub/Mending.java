@@ -88,7 +88,7 @@ public final class Mending {
             if (from < damage.toOffset()
                     && readError == null
                     && source.fetch(log, from, damage.toOffset()) == null
-                    && CorruptHeader.corrected(segment, damage, view.leaderEpochs()) == null) {
+                    && correctedStart(segment, damage, view) == null) {
                 return Outcome.NOT_TO_BE_HAD;
             }
         } finally {
@@ -206,7 +206,7 @@ public final class Mending {
                 int sizeBefore = mended.sizeInBytes();
                 long fetchedUpTo = fetch(damage, view, mended);
                 if (fetchedUpTo == NOT_FETCHED && check.readError() == null && mended.sizeInBytes() == sizeBefore) {
-                    fetchedUpTo = copyWithCorrectedHeader(damage, view, segment, mended);
+                    fetchedUpTo = copyCorrected(damage, view, segment, mended);
                 }
                 if (fetchedUpTo == NOT_FETCHED && check.hasGivenUp()) {
                     // Readers would skip records that nobody has tried to read.
@@ -227,17 +227,24 @@ public final class Mending {
         }
     }
 
-    /// @return as [#fetch]
-    private long copyWithCorrectedHeader(Damage damage, SegmentSet view, LogSegment segment, LogSegment repaired)
+    /// The first bytes of a range that needs no other replica, as they were written; null for any other range.
+    private static @Nullable ByteBuffer correctedStart(LogSegment segment, Damage damage, SegmentSet view)
             throws IOException {
         ByteBuffer header = CorruptHeader.corrected(segment, damage, view.leaderEpochs());
-        if (header == null) {
+        return header != null ? header : FlippedBit.corrected(segment, damage, view.leaderEpochs());
+    }
+
+    /// @return as [#fetch]
+    private long copyCorrected(Damage damage, SegmentSet view, LogSegment segment, LogSegment repaired)
+            throws IOException {
+        ByteBuffer start = correctedStart(segment, damage, view);
+        if (start == null) {
             return NOT_FETCHED;
         }
-        RecordBatch batch = new RecordBatch().wrapHeader(header, 0);
+        RecordBatch batch = new RecordBatch().wrapHeader(start, 0);
         repaired.index(batch, repaired.sizeInBytes(), indexIntervalBytes);
-        append(repaired, header.duplicate());
-        copy(segment, damage.fromPosition() + RecordBatch.HEADER_SIZE, damage.toPosition(), repaired);
+        append(repaired, start.duplicate());
+        copy(segment, damage.fromPosition() + start.remaining(), damage.toPosition(), repaired);
         return batch.nextOffset();
     }
 

@@ -251,7 +251,7 @@ class BadSectorTest {
     @Test
     void aTransientErrorAfterLostRecordsLosesNoOthers() throws IOException {
         var log = restartedLog(true);
-        storage.flipBit(file(0, SegmentFiles.LOG), 8L * RecordBatch.HEADER_SIZE);
+        storage.flipTwoBits(file(0, SegmentFiles.LOG), RecordBatch.HEADER_SIZE);
         assertThat(readFailure(log, 0)).isInstanceOf(ApiException.class);
         repairWithoutAReplica();
         storage.failAllReads(true);

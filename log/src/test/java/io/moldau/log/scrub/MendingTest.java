@@ -170,7 +170,7 @@ class MendingTest {
         fixture.log().roll();
         var second = LogFixture.bytes(fixture.log(), 1, 2);
         for (String name : List.of("00000000000000000000.log", "00000000000000000001.log")) {
-            storage.flipBit(DamagedLog.PARTITION.resolve(name), 8L * RecordBatch.HEADER_SIZE);
+            storage.flipTwoBits(DamagedLog.PARTITION.resolve(name), RecordBatch.HEADER_SIZE);
         }
         var scrubber = fixture.dirs().scrubber();
         assertThat(scrubber.scrubNext(pace, WEEK_MS)).isTrue();
@@ -639,15 +639,32 @@ class MendingTest {
     }
 
     @Seeds(count = 40)
-    void withoutAnotherReplicaTheRestIsServed(long seed) {
+    void withoutAnotherReplicaOneFlippedBitIsRestored(long seed) {
         var damaged = DamagedLog.contiguous(new Random(seed));
         damaged.restart().open();
-        long position = Long.parseLong(damaged.flip().replaceAll(".*:|\\..$", ""));
+        damaged.flip();
         var scrubber = damaged.fixture.dirs().scrubber();
         scrubber.scrubNext(pace, WEEK_MS);
-        boolean beforeChecksum = position - damaged.log().damages().getFirst().fromPosition() < RecordBatch.CRC_OFFSET;
+
         assertThat(scrubber.mendNext(SoundRecords.NONE, pace)).isTrue();
-        if (beforeChecksum) {
+
+        assertThat(damaged.refused()).isEmpty();
+    }
+
+    @Seeds(count = 40)
+    void withoutAnotherReplicaTheRestIsServed(long seed) throws IOException {
+        var damaged = DamagedLog.contiguous(new Random(seed));
+        damaged.restart().open();
+        String[] place = damaged.flip().split(":|\\.(?=.$)", -1);
+        // A second bit of that byte.
+        damaged.storage.flipBit(
+                DamagedLog.PARTITION.resolve(place[0]), 8 * Long.parseLong(place[1]) + (Long.parseLong(place[2]) ^ 1));
+        var scrubber = damaged.fixture.dirs().scrubber();
+        scrubber.scrubNext(pace, WEEK_MS);
+        boolean beforeChecksum =
+                Long.parseLong(place[1]) - damaged.log().damages().getFirst().fromPosition() < RecordBatch.CRC_OFFSET;
+        assertThat(scrubber.mendNext(SoundRecords.NONE, pace)).isTrue();
+        if (beforeChecksum && damaged.log().damages().isEmpty()) {
             assertThat(damaged.refused()).isEmpty();
             return;
         }

@@ -2,11 +2,13 @@ package io.moldau.log.scrub;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.log.LogConfig;
 import io.moldau.log.LogFixture;
 import io.moldau.log.clean.CleanerConfig;
 import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.testing.StagesFaults;
+import io.moldau.wire.record.BatchBuilder;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -85,6 +87,35 @@ class SingleReplicaTest {
             corrupt.append(1);
             assertThat(corrupt.refused()).as("bit %d", bit).containsExactly(2L);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void everyChecksummedBitIsRestored(int batch) throws IOException {
+        for (int bit = 8 * RecordBatch.CRC_OFFSET; bit < 8 * 128; bit++) {
+            var corrupt = DamagedLog.withOffsets(0, 1, 2);
+            corrupt.flipInBatch(batch, bit / 8, bit % 8);
+
+            assertThat(repair(corrupt)).as("bit %d", bit).isEmpty();
+
+            assertThat(corrupt.refused()).as("bit %d", bit).isEmpty();
+        }
+    }
+
+    /// In these, the checksum would locate a bit too often although more is wrong.
+    @ParameterizedTest
+    @CsvSource({"70000, 1", "600, 0"})
+    void noBitIsRestoredInALargeBatchOrOneWithASectorOfZeros(int valueBytes, byte filling) throws IOException {
+        var corrupt = DamagedLog.withOffsets(0);
+        corrupt.fixture.config(LogConfig.DEFAULTS).log().updateConfig(LogConfig.DEFAULTS);
+        byte[] value = new byte[valueBytes];
+        Arrays.fill(value, filling);
+        corrupt.fixture.append(new BatchBuilder()
+                .append(corrupt.time.milliseconds(), new byte[1], value)
+                .build());
+        corrupt.flipInBatch(1, RecordBatch.HEADER_SIZE + 1, 0);
+
+        assertThat(repair(corrupt)).singleElement().matches(Damage::hopeless);
     }
 
     @Test
@@ -204,6 +235,7 @@ class SingleReplicaTest {
         var corrupt = DamagedLog.withOffsets(LongStream.range(0, 40).toArray());
         corrupt.log().roll();
         corrupt.flipInBatch(38, repairable ? RecordBatch.MAGIC_OFFSET : RecordBatch.HEADER_SIZE, 0);
+        corrupt.flipInBatch(38, repairable ? RecordBatch.MAGIC_OFFSET : RecordBatch.HEADER_SIZE, 2);
         corrupt.storage.capacity(1 << 20);
         corrupt.storage.capacity((1 << 20) - corrupt.storage.usableBytes(DamagedLog.DIRECTORY) + 4_000);
 
@@ -224,6 +256,7 @@ class SingleReplicaTest {
         var corrupt = DamagedLog.withOffsets(0, 2, 4, 6, 8);
         for (int batch = 1; batch <= count; batch++) {
             corrupt.flipInBatch(batch, RecordBatch.HEADER_SIZE, 0);
+            corrupt.flipInBatch(batch, RecordBatch.HEADER_SIZE, 1);
         }
 
         assertThat(isProvenLost(corrupt)).isTrue();

@@ -243,6 +243,12 @@ public final class SimulatedStorage implements LogStorage {
         file.bytes[(int) (bit / 8)] ^= (byte) (1 << (bit % 8));
     }
 
+    /// Corrupts that byte so that no checksum can restore it.
+    public void flipTwoBits(Path path, long position) throws IOException {
+        flipBit(path, 8 * position);
+        flipBit(path, 8 * position + 1);
+    }
+
     /// Fails every read of an open file that includes this byte, like a bad sector.
     public synchronized void failReadsAt(Path path, long position) throws IOException {
         failReadsAt(path, position, Integer.MAX_VALUE);
