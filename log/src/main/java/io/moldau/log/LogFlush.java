@@ -199,7 +199,7 @@ final class LogFlush {
         return new Plan(extent, toForce, files, names ? namesChanged : -1, end, cuts, forces);
     }
 
-    /// Forces what is left beside the segments, for a log that is closed. Waits for the disk.
+    /// Fsyncs what is left beside the segments. Waits for the disk under the log's lock.
     void forceRest(Path directory) throws IOException {
         forces.run(() -> {
             forceFiles(unsyncedFiles.keySet());

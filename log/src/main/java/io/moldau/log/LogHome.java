@@ -227,6 +227,7 @@ final class LogHome {
         place.journal().beforeFirstChange(log);
         settle(Long.MAX_VALUE);
         makeDirectory();
+        flush.forceRest(directory());
     }
 
     private void makeDirectory() throws IOException {
