@@ -23,7 +23,7 @@ final class SegmentIndexer {
     // For an index that is built again long after the setting it was made with.
     private static final int DEFAULT_INTERVAL = 4096;
     private static final int REBUILD_ABOVE = 1 << 20;
-    private static final int MAX_STEP_BACK_BYTES = 64 << 10;
+    private static final int STEP_BACK_BYTES = 32 << 10;
     private static final long NOT_PEEKED = Long.MIN_VALUE;
 
     private final LogSegment segment;
@@ -449,19 +449,20 @@ final class SegmentIndexer {
     long offsetBelowTimestamp(long timestamp) throws IOException {
         ensureIndexes();
         var entry = indexes.timeEntryAtOrBefore(timestamp);
-        if (entry != null && entry.timestamp() == timestamp) {
-            // With a flipped offset, the entry could name a later batch of the same timestamp.
-            var previous = indexes.timeEntryAtOrBefore(timestamp - 1);
-            int from = previous == null ? 0 : indexes.positionAtOrBefore(previous.lastOffset());
-            entry = indexes.positionAtOrBefore(entry.lastOffset()) - from <= MAX_STEP_BACK_BYTES ? previous : entry;
+        if (entry == null
+                || fitOf(
+                                new SparseIndex.Entry(entry.timestamp(), relative(entry.lastOffset())),
+                                ByteBuffer.allocate(LOOKUP_CHUNK))
+                        != Fit.SAME) {
+            return baseOffset;
         }
-        return entry != null
-                        && fitOf(
-                                        new SparseIndex.Entry(entry.timestamp(), relative(entry.lastOffset())),
-                                        ByteBuffer.allocate(LOOKUP_CHUNK))
-                                == Fit.SAME
-                ? entry.lastOffset()
-                : baseOffset;
+        if (entry.timestamp() < timestamp) {
+            return entry.lastOffset();
+        }
+        // With a flipped offset, the entry could name a later batch of the same timestamp.
+        int from = indexes.positionAtOrBefore(entry.lastOffset()) - STEP_BACK_BYTES;
+        var earlier = from < 0 ? null : indexes.firstEntryBehind(from);
+        return earlier == null ? baseOffset : Math.min(earlier.lastOffset(), entry.lastOffset());
     }
 
     long firstBatchTimestamp() {
