@@ -415,6 +415,10 @@ final class LogContent {
             if (leaderEpoch < state.view().latestEpoch() && mayHaveFlippedLatestEpoch()) {
                 // No record can be newer than its leader. Followers would truncate their intact copy of that batch.
                 epochs.correctLatest(leaderEpoch);
+                for (var segment : state.segments()) {
+                    // A reader may have verified that batch against the wrong history.
+                    segment.checkedRegions().forget(segment.sizeInBytes());
+                }
                 home.noteUnsaved();
                 publishSame();
             }

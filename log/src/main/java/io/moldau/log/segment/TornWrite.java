@@ -11,8 +11,8 @@ final class TornWrite {
 
     private static final int SECTOR_BYTES = 512;
 
-    /// Intact batches end with a few zeros too, such as the count of headers.
-    private static final int USUAL_FINAL_ZEROS = 8;
+    /// Intact batches end with some zeros too, such as the count of headers.
+    private static final int USUAL_FINAL_ZEROS = 64;
 
     /// The lengths of a batch's runs of zeros.
     private record Zeros(int initial, int longest, int last) {}
@@ -22,11 +22,13 @@ final class TornWrite {
     /// @param wrongByte its index in the batch
     static boolean mayExplain(LogFile file, int position, int size, int wrongByte) throws IOException {
         Zeros zeros = zeros(file, position, size);
+        int inLastSector = (position + size - 1) % SECTOR_BYTES + 1;
+        boolean mayLackItsEnd = zeros.last() >= inLastSector || zeros.last() > USUAL_FINAL_ZEROS;
         return zeros.longest() >= SECTOR_BYTES
                 || wrongByte < zeros.initial()
                 || wrongByte >= size - zeros.last()
                 // A lost sector would have taken the next header too.
-                || (zeros.last() > USUAL_FINAL_ZEROS && !hasHeaderAt(file, (long) position + size));
+                || (mayLackItsEnd && !hasHeaderAt(file, (long) position + size));
     }
 
     static boolean hasZeroSector(LogFile file, int position, int size) throws IOException {

@@ -234,7 +234,7 @@ final class FlippedBitModel {
         // An epoch that stays in order can be right.
         index -= index == RecordBatch.MAGIC_OFFSET - 1 ? 1 : 0;
         int bit = random.nextInt(Byte.SIZE);
-        if (place.batch().nextOffset() >= recoveryPoint && mayLookLikeNoFlip(place.batch(), index)) {
+        if (place.batch().nextOffset() >= recoveryPoint && mayLookLikeNoFlip(place, index)) {
             if (stopped && (mayHaveGaps || index >= Long.BYTES)) {
                 return;
             }
@@ -253,10 +253,13 @@ final class FlippedBitModel {
     }
 
     /// After the recovery point, nothing distinguishes such a flip from a compaction gap or from a torn write.
-    private static boolean mayLookLikeNoFlip(RecordBatch batch, int index) {
-        boolean hasZeros = batch.records(DecompressionLimits.DEFAULT).stream()
-                .anyMatch(it ->
-                        it.value() instanceof ByteBuffer value && value.equals(ByteBuffer.allocate(value.remaining())));
+    private static boolean mayLookLikeNoFlip(Place place, int index) {
+        RecordBatch batch = place.batch();
+        boolean endsJustAfterASector = (place.position() + batch.sizeInBytes() - 1) % 512 < Long.BYTES;
+        boolean hasZeros = endsJustAfterASector
+                || batch.records(DecompressionLimits.DEFAULT).stream()
+                        .anyMatch(it -> it.value() instanceof ByteBuffer value
+                                && value.equals(ByteBuffer.allocate(value.remaining())));
         return index < Long.BYTES ? index >= Integer.BYTES : hasZeros || index >= batch.sizeInBytes() - Short.BYTES;
     }
 

@@ -1,6 +1,7 @@
 package io.moldau.log.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.log.AbortedTransaction;
 import io.moldau.log.LogConfig;
@@ -21,6 +22,7 @@ import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -118,7 +120,7 @@ class FlippedTailTest {
 
     /// The checksum of a large torn batch can point to one bit by chance. Here a real flip stands for that.
     @ParameterizedTest
-    @ValueSource(ints = {9, 200})
+    @ValueSource(ints = {65, 200})
     void aLastBatchThatEndsWithZerosCountsAsTornWhateverItsChecksumSays(int zeros) throws IOException {
         fetch(1, 0);
         fixture.append(new BatchBuilder()
@@ -127,6 +129,21 @@ class FlippedTailTest {
         flip(1, RecordBatch.HEADER_SIZE, 0);
 
         assertThat(kill().logEndOffset()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 2", "1, 1"})
+    void oneFinalZeroCountsAsTornOnlyIfItBeginsASector(int bytesInNextSector, long end) throws IOException {
+        fetch(1, 0);
+        byte[] value = new byte[371 + bytesInNextSector];
+        Arrays.fill(value, (byte) 'v');
+        fixture.append(new BatchBuilder()
+                .append(time.milliseconds(), new byte[1], value)
+                .build());
+        assertThat(log().view().sizeInBytes()).isEqualTo(512 + bytesInNextSector);
+        flip(1, RecordBatch.HEADER_SIZE, 0);
+
+        assertThat(kill().logEndOffset()).isEqualTo(end);
     }
 
     @Test
@@ -288,9 +305,12 @@ class FlippedTailTest {
         flip(1, LAST_EPOCH_BYTE, 2);
         var log = kill();
 
+        assertThat(LogFixture.batches(log)).hasSize(2);
+
         log.beginEpoch(leaderEpoch);
 
         assertThat(log.leaderEpochs().entries()).containsExactly(new Entry(3, 0), new Entry(leaderEpoch, 2));
+        assertThatThrownBy(() -> LogFixture.bytes(log, 1, 2)).hasMessageContaining("leader epoch 7");
     }
 
     @Test
