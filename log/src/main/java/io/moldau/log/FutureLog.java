@@ -456,7 +456,7 @@ public final class FutureLog {
     /// Of a segment that is not written to any more.
     private void finish(Part part) throws IOException {
         cutOff(part);
-        copyAborted(part);
+        copyAborted(part, Long.MAX_VALUE);
         onTarget(() -> {
             part.copy.becomeInactive();
             part.copy.force();
@@ -472,9 +472,10 @@ public final class FutureLog {
         }
     }
 
-    private void copyAborted(Part part) throws IOException {
+    /// Those whose marker is below that offset.
+    private void copyAborted(Part part, long belowOffset) throws IOException {
         var entries = part.source.transactionIndex().cursor(part.abortedUpTo);
-        for (var entry = entries.next(); entry != null; entry = entries.next()) {
+        for (var entry = entries.next(); entry != null && entry.lastOffset() < belowOffset; entry = entries.next()) {
             var aborted = new CompletedTransaction(entry.producerId(), entry.firstOffset(), entry.lastOffset(), true);
             long lastStableOffset = entry.lastStableOffset();
             onTarget(() -> part.copy.addAborted(aborted, lastStableOffset));
@@ -506,6 +507,10 @@ public final class FutureLog {
                 if (!snapshots.contains(offset)) {
                     writeSnapshot(offset, view.producerSnapshotBefore(i));
                 }
+            }
+            // They may lie below the recovery point, where no start would notice that the index lacks them.
+            if (!view.segments().isEmpty() && parts.get(view.segments().getLast()) instanceof Part active) {
+                copyAborted(active, active.nextOffset);
             }
             var epochs = view.leaderEpochs();
             onTarget(() -> {
@@ -588,7 +593,7 @@ public final class FutureLog {
             copy(segments, Integer.MAX_VALUE, ByteBuffer.allocate(MOST_UNDER_LOCK));
             var last = partOf(segments.getLast());
             cutOff(last);
-            copyAborted(last);
+            copyAborted(last, Long.MAX_VALUE);
         }
         copySnapshot(demands.newestSnapshot());
         onTarget(() -> {

@@ -7,6 +7,7 @@ import io.moldau.common.ApiException;
 import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
+import io.moldau.log.AbortedTransaction;
 import io.moldau.log.AppendOutcome;
 import io.moldau.log.FutureLog;
 import io.moldau.log.LogConfig;
@@ -429,6 +430,34 @@ class LogDirMovesTest {
     }
 
     // ---- crashes
+
+    @Test
+    void anAbortSurvivesAMoveATruncationAndAPowerLoss() {
+        var machine = new Machine(1);
+        machine.append(
+                new BatchBuilder()
+                        .producer(2, (short) 0, 0)
+                        .transactional(true)
+                        .append(time.milliseconds(), null, new byte[1])
+                        .build(),
+                AppendOrigin.CLIENT,
+                1);
+        machine.append(
+                ControlRecord.endTransactionBatch(
+                        2, (short) 0, time.milliseconds(), new ControlRecord.EndTransaction(false, 0)),
+                AppendOrigin.TRANSACTION_MARKER,
+                1);
+        machine.append("kept");
+        machine.append("truncated");
+        machine.log().flush();
+        machine.finish(machine.begin(machine.log().logDir().equals(FIRST) ? SECOND : FIRST));
+
+        machine.log().truncateTo(3);
+        machine.storage.cutPower(SimulatedStorage.Unforced.LOST);
+        machine.dirs = machine.open(FIRST, SECOND);
+
+        assertThat(machine.log().abortedTransactions(0, 3)).containsExactly(new AbortedTransaction(2, 0));
+    }
 
     private enum Crash {
         KILL,
