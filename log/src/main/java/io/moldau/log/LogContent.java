@@ -588,6 +588,17 @@ final class LogContent {
         return isMissingFile(failure);
     }
 
+    /// Whether work that runs without the lock may have failed because the log has other segments now.
+    @SuppressWarnings("ReferenceEquality") // Each change to the segments publishes a new array.
+    boolean hasOtherSegments(LogState seen, IOException failure) {
+        if (seen.segments() == state.segments() && isMissingFile(failure)) {
+            // A replacement renames the files before it publishes the new segments, both under the lock.
+            lock();
+            unlock();
+        }
+        return seen.segments() != state.segments();
+    }
+
     static boolean isMissingFile(IOException failure) {
         for (Throwable at = failure; at != null; at = at.getCause()) {
             // A file whose idle descriptor was closed reports its missing name as corruption.

@@ -77,7 +77,7 @@ final class LogReader {
                     return new ReadOutcome.Slice(slice);
                 }
             } catch (IOException e) {
-                if (current.segments() == content.state().segments()) {
+                if (!content.hasOtherSegments(current, e)) {
                     throw readFailed(e);
                 }
             }
@@ -199,7 +199,6 @@ final class LogReader {
         return LogSlice.empty();
     }
 
-    @SuppressWarnings("ReferenceEquality") // Each change to the segments publishes a new array.
     long provenEndOfEpoch(int epoch, long end) {
         while (true) {
             var current = content.opened();
@@ -207,7 +206,7 @@ final class LogReader {
                 return EpochEnds.proven(
                         current, epoch, end, environment.scratch().get());
             } catch (IOException e) {
-                if (home.isRetired() || current.segments() == content.state().segments()) {
+                if (home.isRetired() || !content.hasOtherSegments(current, e)) {
                     throw readFailed(e);
                 }
             }
@@ -219,14 +218,13 @@ final class LogReader {
         return firstAborted(fromOffset, upToOffset, Integer.MAX_VALUE);
     }
 
-    @SuppressWarnings("ReferenceEquality") // Each change to the segments publishes a new array.
     private List<AbortedTransaction> firstAborted(long fromOffset, long upToOffset, int limit) {
         while (true) {
             var current = content.opened();
             try {
                 return firstAborted(current, fromOffset, upToOffset, limit);
             } catch (IOException e) {
-                if (current.segments() == content.state().segments()) {
+                if (!content.hasOtherSegments(current, e)) {
                     throw readFailed(e);
                 }
                 if (fromOffset < content.view().localLogStartOffset()) {
@@ -288,7 +286,7 @@ final class LogReader {
             // More transactions than batches: the offset index is too sparse to say where the slice ends.
             end = Math.min(end, slice.nextOffset(end, environment.scratch().get()));
         } catch (IOException e) {
-            if (current.segments() == content.state().segments()) {
+            if (!content.hasOtherSegments(current, e)) {
                 throw readFailed(e);
             }
             // A segment went while we were looking. To tell of more transactions than needed does no harm.
@@ -338,7 +336,7 @@ final class LogReader {
                     throw home.unreadable();
                 }
             } catch (IOException e) {
-                if (current.segments() == content.state().segments()) {
+                if (!content.hasOtherSegments(current, e)) {
                     throw readFailed(e);
                 }
             }

@@ -52,7 +52,6 @@ final class LogRetention {
     /// Holds the lock for no file but that of a new active segment.
     ///
     /// @return how many segments nobody reads from now on
-    @SuppressWarnings("ReferenceEquality") // Each change to the segments publishes a new array.
     int deleteOldSegments(long nowMs) {
         if (home.isRetired() || !home.hasDirectory() || !content.isKnown()) {
             return 0;
@@ -73,9 +72,7 @@ final class LogRetention {
             }
             return count == 0 ? 0 : letGo(seen, count, nowMs);
         } catch (IOException e) {
-            if (home.isRetired()
-                    || seen.segments() != content.state().segments()
-                    || content.isCausedByRename(e, place)) {
+            if (home.isRetired() || content.hasOtherSegments(seen, e) || content.isCausedByRename(e, place)) {
                 // Its files went while they were looked at. The next round sees what is there then.
                 return 0;
             }

@@ -88,13 +88,13 @@ final class SegmentReplacement {
 
     /// @return null if the log is gone
     private @Nullable SegmentSet pin(boolean withProducers) {
-        content.opened();
         content.lock();
         try {
+            // First, since an undelete may rename the folder of a retired log while it is being opened.
             if (home.isRetired()) {
                 return null;
             }
-            var current = content.state();
+            var current = content.opened();
             for (var segment : current.segments()) {
                 segment.retain();
             }

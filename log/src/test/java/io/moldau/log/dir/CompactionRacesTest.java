@@ -1,0 +1,103 @@
+package io.moldau.log.dir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.log.LogConfig;
+import io.moldau.log.LogFixture;
+import io.moldau.log.PartitionLog;
+import io.moldau.log.clean.CleanerConfig;
+import io.moldau.log.clean.CleaningPace;
+import io.moldau.log.storage.LogStorage;
+import io.moldau.log.storage.SimulatedStorage;
+import io.moldau.testing.Await;
+import io.moldau.testing.MockTime;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.Random;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Test;
+
+/// A file that is missing because of another thread's rename is not a disk failure.
+class CompactionRacesTest {
+
+    private final MockTime time = new MockTime();
+
+    /// Runs before each operation of the storage, with its name and first argument.
+    private volatile BiConsumer<String, String> before = (_, _) -> {};
+
+    private final LogFixture fixture = new LogFixture(watched(), Path.of("/data"), time)
+            .config(LogConfig.DEFAULTS.toBuilder()
+                    .compact(true)
+                    .minCleanableDirtyRatio(0)
+                    .build());
+
+    private LogStorage watched() {
+        var real = new SimulatedStorage(time, new Random(1));
+        return (LogStorage) Proxy.newProxyInstance(
+                LogStorage.class.getClassLoader(), new Class<?>[] {LogStorage.class}, (_, method, arguments) -> {
+                    before.accept(method.getName(), arguments == null ? "" : String.valueOf(arguments[0]));
+                    try {
+                        return method.invoke(real, arguments);
+                    } catch (InvocationTargetException e) {
+                        throw Objects.requireNonNull(e.getCause());
+                    }
+                });
+    }
+
+    private PartitionLog restartedLog() {
+        for (int i = 0; i < 6; i++) {
+            fixture.append(fixture.batch(2));
+            fixture.log().roll();
+        }
+        fixture.log().setHighWatermark(12);
+        fixture.dirs().close();
+        return fixture.reopen();
+    }
+
+    @Test
+    void retentionMissesAnIndexThatCompactionIsReplacing() throws Exception {
+        var log = restartedLog();
+        log.open();
+        Thread retention = Thread.currentThread();
+        var compaction = new FutureTask<>(() ->
+                fixture.dirs().cleaner().cleanNext(new CleanerConfig(1 << 12, 0.9, 1 << 15), CleaningPace.UNBOUNDED));
+        var begun = new AtomicBoolean();
+        var renamed = new AtomicBoolean();
+        var retentionEnded = new AtomicBoolean();
+        before = (operation, path) -> {
+            if (operation.equals("size") && path.endsWith("0.timeindex") && begun.compareAndSet(false, true)) {
+                Thread.ofPlatform().start(compaction);
+                Await.until("the old segments to be renamed", renamed::get);
+            } else if (operation.equals("rename") && path.endsWith(".swap") && renamed.compareAndSet(false, true)) {
+                Await.until(
+                        "retention to wait for the lock",
+                        () -> retention.getState() == Thread.State.WAITING || retentionEnded.get());
+            }
+        };
+
+        try {
+            assertThat(log.deleteOldSegments(time.milliseconds())).isZero();
+        } finally {
+            retentionEnded.set(true);
+        }
+
+        assertThat(begun).isTrue();
+        assertThat(compaction.get()).isTrue();
+        assertThat(LogFixture.records(log)).hasSize(2);
+    }
+
+    @Test
+    void theCleanerDoesNotOpenALogThatIsInTheTrash() {
+        var log = restartedLog();
+        fixture.dirs().trash().add(log.topicPartition());
+        before = (operation, path) -> assertThat(operation)
+                .as("on %s, which an undelete may rename", path)
+                .doesNotStartWith("open");
+
+        assertThat(log.pinSegments()).isNull();
+    }
+}
