@@ -588,11 +588,12 @@ final class LogContent {
         return isMissingFile(failure);
     }
 
-    /// Whether work that runs without the lock may have failed because the log has other segments now.
+    /// Whether work that runs without the lock may have failed because the log has other segments now. Waits for a
+    /// change that is under way, so that the caller also sees whether the log has ended.
     @SuppressWarnings("ReferenceEquality") // Each change to the segments publishes a new array.
     boolean hasOtherSegments(LogState seen, IOException failure) {
-        if (seen.segments() == state.segments() && isMissingFile(failure)) {
-            // A replacement renames the files before it publishes the new segments, both under the lock.
+        if (seen.segments() == state.segments() && !OutOfDescriptorsException.isCauseOf(failure)) {
+            // Files are renamed or closed before the result is published, both under the lock.
             lock();
             unlock();
         }

@@ -72,7 +72,7 @@ final class LogRetention {
             }
             return count == 0 ? 0 : letGo(seen, count, nowMs);
         } catch (IOException e) {
-            if (home.isRetired() || content.hasOtherSegments(seen, e) || content.isCausedByRename(e, place)) {
+            if (content.hasOtherSegments(seen, e) || home.isRetired() || content.isCausedByRename(e, place)) {
                 // Its files went while they were looked at. The next round sees what is there then.
                 return 0;
             }

@@ -333,7 +333,13 @@ public final class ProducerRecovery {
         Path other = null;
         for (long offset : snapshots) {
             var path = SegmentFiles.path(directory, offset, SegmentFiles.PRODUCER_SNAPSHOT);
-            var content = DerivedFiles.readAll(storage, path);
+            byte[] content;
+            try {
+                content = DerivedFiles.readAll(storage, path);
+            } catch (NoSuchFileException e) {
+                LOG.debug("The snapshot went with its segment meanwhile file={}", path);
+                continue;
+            }
             if (!ProducerSnapshot.isIntact(content)) {
                 continue;
             }

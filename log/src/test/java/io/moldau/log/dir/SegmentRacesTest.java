@@ -21,8 +21,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 
-/// A file that is missing because of another thread's rename is not a disk failure.
-class CompactionRacesTest {
+/// A file that is missing or closed because of another thread's work is not a disk failure.
+class SegmentRacesTest {
 
     private final MockTime time = new MockTime();
 
@@ -88,6 +88,48 @@ class CompactionRacesTest {
         assertThat(begun).isTrue();
         assertThat(compaction.get()).isTrue();
         assertThat(LogFixture.records(log)).hasSize(2);
+    }
+
+    @Test
+    void retentionReadsASegmentThatADeletionHasClosed() throws Exception {
+        var log = restartedLog();
+        log.updateConfig(LogConfig.DEFAULTS);
+        fixture.append(fixture.batch(1));
+        log.flush();
+        var retention = new FutureTask<>(() -> log.deleteOldSegments(time.milliseconds()));
+        var begun = new AtomicBoolean();
+        before = (operation, path) -> {
+            if (operation.equals("syncDirectory") && path.endsWith("topic-0") && begun.compareAndSet(false, true)) {
+                Thread thread = Thread.ofPlatform().start(retention);
+                Await.until(
+                        "retention to wait or end",
+                        () -> thread.getState() == Thread.State.WAITING || retention.isDone());
+            }
+        };
+
+        fixture.dirs().trash().add(log.topicPartition());
+
+        assertThat(begun).isTrue();
+        assertThat(retention.get()).isZero();
+    }
+
+    @Test
+    void aTruncationMissesASnapshotThatWentWithItsSegment() {
+        var log = restartedLog();
+        log.updateConfig(LogConfig.DEFAULTS);
+        log.advanceLogStartOffset(8);
+        assertThat(log.deleteOldSegments(time.milliseconds())).isPositive();
+        var begun = new AtomicBoolean();
+        before = (operation, path) -> {
+            if (operation.equals("readAll") && path.endsWith(".snapshot") && begun.compareAndSet(false, true)) {
+                log.deleteDoomedFiles(time.milliseconds());
+            }
+        };
+
+        log.truncateTo(10);
+
+        assertThat(begun).isTrue();
+        assertThat(log.logEndOffset()).isEqualTo(10);
     }
 
     @Test
