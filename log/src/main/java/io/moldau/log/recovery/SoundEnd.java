@@ -79,7 +79,9 @@ final class SoundEnd {
         if (!found.isIntact(size) && intactFrom == firstInDoubt) {
             return new Boundary(found.intactPosition(), firstInDoubt);
         }
-        if (byCorrectedHeaders(firstInDoubt) instanceof Boundary boundary) {
+        // The batch that holds the log start may be torn, and its header then says that it ends too early.
+        boolean mayBeTorn = !found.isIntact(size) && firstInDoubt == known.logStartOffset();
+        if (!mayBeTorn && byCorrectedHeaders(firstInDoubt) instanceof Boundary boundary) {
             return boundary;
         }
         return found.isIntact(size) && intactFrom < firstInDoubt

@@ -147,6 +147,23 @@ class FlippedTailTest {
     }
 
     @Test
+    void aTornBatchThatHoldsTheLogStartIsTruncated() throws IOException {
+        log().truncateFullyAndStartAt(28);
+        ByteBuffer first = fixture.batch(4).putLong(RecordBatch.BASE_OFFSET_OFFSET, 27);
+        int size = first.remaining();
+        log().appendAsFollower(first);
+        fetch(1, 31);
+        Path file = SegmentFiles.path(DIRECTORY.resolve("topic-0"), 27, SegmentFiles.LOG);
+        byte[] torn = disk.readAll(file);
+        Arrays.fill(torn, RecordBatch.ATTRIBUTES_OFFSET, size, (byte) 0);
+        log().flushRecords();
+        disk.cutPower(Unforced.LOST);
+        disk.overwrite(file, torn);
+
+        assertThat(fixture.reopen().logEndOffset()).isEqualTo(28);
+    }
+
+    @Test
     void aTornOffsetIsNotGuessed() throws IOException {
         fetch(1, 0, 1, 8, 9);
         flip(2, LAST_OFFSET_BYTE, 3);
