@@ -87,6 +87,7 @@ final class ActiveSegment {
             // The log was truncated below its gaps. A power loss could now leave one here.
             SegmentGaps.allowUpTo(environment.storage(), home.directory(), old.baseOffset());
         }
+        home.beforeRoll(old);
         // An empty segment stays too: the journal may name it, and the log may start in it.
         old.becomeInactive();
         producers.takeSnapshot(baseOffset, state);

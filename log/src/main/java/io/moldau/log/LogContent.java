@@ -234,7 +234,7 @@ final class LogContent {
         if (!viewKnown) {
             home.noteUnsaved();
         }
-        if (!viewKnown || (home.hasDirectory() && loaded.segments().isEmpty())) {
+        if (loaded.segments().isEmpty() && home.hasDirectory()) {
             // A log without records is accepted even if its folder is gone.
             home.lookForDirectory();
         }

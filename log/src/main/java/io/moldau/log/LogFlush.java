@@ -211,6 +211,14 @@ final class LogFlush {
         namesSynced = namesChanged;
     }
 
+    /// Fsyncs one segment's records and its name. Waits for the disk under the log's lock.
+    void forceRecords(LogSegment segment, Path directory) throws IOException {
+        forces.run(() -> {
+            segment.file().force();
+            environment.storage().syncDirectory(directory);
+        });
+    }
+
     private void forceFiles(Set<Path> paths) throws IOException {
         for (var path : paths) {
             try (var file = environment.storage().open(path, LogStorage.Access.READ_WRITE)) {

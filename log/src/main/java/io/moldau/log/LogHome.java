@@ -281,6 +281,13 @@ final class LogHome {
         }
     }
 
+    /// The segment is about to get a successor.
+    void beforeRoll(LogSegment segment) throws IOException {
+        if (place.journal().beforeRoll(log)) {
+            flush.forceRecords(segment, directory());
+        }
+    }
+
     /// A segment is complete.
     void rolled() {
         place.journal().rolled(log);

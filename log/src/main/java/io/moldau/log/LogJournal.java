@@ -52,6 +52,13 @@ public interface LogJournal {
     /// Makes what [#cleaned] said durable.
     void saveCleanedUpTo() throws IOException;
 
+    /// The log is about to get another segment.
+    ///
+    /// @return whether a start could take the loss of the previous segment's end for a gap that Kafka left
+    default boolean beforeRoll(PartitionLog log) throws IOException {
+        return false;
+    }
+
     /// A segment was rolled, so what lies before it should be forced soon.
     void rolled(PartitionLog log);
 

@@ -78,6 +78,8 @@ final class LogDirJournal {
     private boolean abandoned;
     // Written by whoever forces; notes up to this one are durable.
     private volatile long forcedNotes;
+    // The last note by which a log stopped being foreign.
+    private volatile long adoptionNote;
 
     private LogDirJournal(
             LogStorage storage,
@@ -350,12 +352,22 @@ final class LogDirJournal {
     synchronized void saved(TopicPartition partition, LogSummary summary) throws IOException {
         if (summary.view() != null) {
             var log = logs.computeIfAbsent(partition, p -> new RememberedLog(summary.topicId()));
-            log.saved(summary);
             if (deferred.size() >= DEFERRED_BYTES) {
                 writeDeferred();
             }
+            boolean wasForeign = log.foreign;
+            log.saved(summary);
             deferred.write(frame(STATE, out -> writeState(out, partition, log)));
+            if (wasForeign && !log.foreign) {
+                adoptionNote = notes + 1;
+            }
         }
+    }
+
+    /// Makes it durable that logs are no longer foreign. A log's next change writes that note, and the next checkpoint
+    /// fsyncs it, so this rarely waits for the disk.
+    void syncAdoptions() throws IOException {
+        settle(adoptionNote);
     }
 
     /// Durable on return.

@@ -405,6 +405,12 @@ final class LogDirectory implements LogJournal {
     }
 
     @Override
+    public boolean beforeRoll(PartitionLog log) throws IOException {
+        openJournal().syncAdoptions();
+        return isForeign(log);
+    }
+
+    @Override
     public void rolled(PartitionLog log) {
         rolled.add(log);
     }

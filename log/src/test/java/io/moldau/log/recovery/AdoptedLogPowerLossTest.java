@@ -1,0 +1,95 @@
+package io.moldau.log.recovery;
+
+import static io.moldau.log.storage.ScarceDescriptors.refusing;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.log.LogFixture;
+import io.moldau.log.PartitionLog;
+import io.moldau.log.segment.SegmentFiles;
+import io.moldau.log.storage.SimulatedStorage;
+import io.moldau.testing.MockTime;
+import io.moldau.testing.StagesFaults;
+import io.moldau.wire.record.BatchBuilder;
+import io.moldau.wire.record.Record;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/// Adoption accepts a gap between segments as Kafka's. A power loss after the first start must not leave one.
+@StagesFaults
+class AdoptedLogPowerLossTest {
+
+    private static final Path DIRECTORY = Path.of("/data");
+    private static final Path FOLDER = DIRECTORY.resolve("topic-0");
+
+    private final MockTime time = new MockTime();
+
+    @Test
+    void beforeTheFirstCheckpoint() throws IOException {
+        SimulatedStorage disk = kafkaDirectory();
+
+        assertNoGapAfterLosingTheEndOfASegment(disk, new LogFixture(disk, DIRECTORY, time));
+    }
+
+    @Test
+    void afterAStartThatCouldNotFlushTheLog() throws IOException {
+        var opened = new AtomicInteger();
+        var _ = new LogFixture(refusing(kafkaDirectory(), () -> opened.incrementAndGet() < 0), DIRECTORY, time);
+        SimulatedStorage disk = kafkaDirectory();
+        // The last one is for the flush of the adopted log.
+        var fixture = new LogFixture(refusing(disk, () -> opened.decrementAndGet() == 0), DIRECTORY, time);
+        assertThat(fixture.log().view().recoveryPoint()).isZero();
+
+        assertNoGapAfterLosingTheEndOfASegment(disk, fixture);
+    }
+
+    @Test
+    void aFolderWithoutATopicIdIsFlushedToo() throws IOException {
+        SimulatedStorage disk = kafkaDirectory();
+        disk.delete(FOLDER.resolve(PartitionMetadataFile.FILE_NAME));
+
+        var dirs = new LogFixture(disk, DIRECTORY, time).dirs();
+
+        PartitionLog log = Objects.requireNonNull(dirs.get(LogFixture.PARTITION.topicPartition()));
+        assertThat(log.view().recoveryPoint()).isOne();
+    }
+
+    private SimulatedStorage kafkaDirectory() throws IOException {
+        var disk = new SimulatedStorage(time, new Random(1));
+        disk.createDirectories(FOLDER);
+        PartitionMetadataFile.check(disk, FOLDER, LogFixture.PARTITION.topicId(), false);
+        ByteBuffer batch = new BatchBuilder()
+                .partitionLeaderEpoch(LogFixture.EPOCH)
+                .append(time.milliseconds(), new byte[1], new byte[1])
+                .build();
+        byte[] bytes = new byte[batch.remaining()];
+        batch.get(bytes);
+        disk.replace(SegmentFiles.path(FOLDER, 0, SegmentFiles.LOG), bytes, true);
+        disk.syncDirectory(DIRECTORY);
+        disk.syncDirectory(Path.of("/"));
+        return disk;
+    }
+
+    /// Of all that was not fsynced, only the newest segment reaches the disk.
+    private static void assertNoGapAfterLosingTheEndOfASegment(SimulatedStorage disk, LogFixture fixture)
+            throws IOException {
+        fixture.append(fixture.batch(1));
+        fixture.log().roll();
+        fixture.append(fixture.batch(1));
+        Path newest = SegmentFiles.path(FOLDER, 2, SegmentFiles.LOG);
+        byte[] content = disk.readAll(newest);
+        disk.cutPower(SimulatedStorage.Unforced.LOST);
+        disk.replace(newest, content, true);
+
+        PartitionLog log = fixture.reopen();
+
+        assertThat(LogFixture.records(log).stream().map(Record::offset))
+                .isNotEmpty()
+                .isEqualTo(LongStream.range(0, log.logEndOffset()).boxed().toList());
+    }
+}
