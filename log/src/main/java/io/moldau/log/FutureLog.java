@@ -17,6 +17,7 @@ import io.moldau.log.storage.CorruptLogException;
 import io.moldau.log.storage.DerivedFiles;
 import io.moldau.log.storage.DiskException;
 import io.moldau.log.storage.LogStorage;
+import io.moldau.log.storage.OutOfDescriptorsException;
 import io.moldau.log.storage.StorageException;
 import io.moldau.wire.record.RecordBatch;
 import io.moldau.wire.record.RecordBatches;
@@ -678,7 +679,10 @@ public final class FutureLog {
             journal.checkOnline();
             action.run();
         } catch (IOException e) {
-            // A copy that does not fit is no reason to take the other logs of that directory offline.
+            // A copy that lacks space or descriptors is no reason to take the other logs of that directory offline.
+            if (e instanceof OutOfDescriptorsException shortage) {
+                throw shortage.asApiException();
+            }
             throw DiskException.isFull(e) ? journal.space().ranOut(e) : journal.failed(log, e);
         }
     }

@@ -158,6 +158,11 @@ final class LogHome {
         }
     }
 
+    /// Precedes a change that cannot stop halfway, and would take the directory offline for lack of descriptors.
+    void requireDescriptor() throws IOException {
+        OutOfDescriptorsException.checkBeforeRename(storage, directory());
+    }
+
     /// As [#failed], for a step that can be repeated if it got no file descriptor.
     RuntimeException unlessOutOfDescriptors(IOException e) {
         return e instanceof OutOfDescriptorsException shortage ? shortage.asApiException() : failed(e);
@@ -448,7 +453,7 @@ final class LogHome {
 
     /// The log's directory is about to be given up.
     void beforeDeletion() throws IOException {
-        OutOfDescriptorsException.checkBeforeRename(storage, directory());
+        requireDescriptor();
         place.journal().beforeDeletion(log);
     }
 }

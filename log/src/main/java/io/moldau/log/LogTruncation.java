@@ -60,8 +60,7 @@ final class LogTruncation {
     private void truncate(long offset) {
         content.lock();
         try {
-            content.ensureOpen();
-            var view = content.state().view();
+            var view = content.opened().view();
             if (offset >= view.logEndOffset()) {
                 // An epoch that began at the end and never got a record says something the leader's log denies.
                 content.forgetEpochsFrom(offset);
@@ -129,6 +128,7 @@ final class LogTruncation {
 
     private void beforeCut(long end) {
         home.prepare(() -> {
+            home.requireDescriptor();
             home.beforeChange();
             home.beforeTruncation(end);
             home.lowerExpiredBelow(end);
@@ -180,7 +180,7 @@ final class LogTruncation {
     private void truncateFully(long offset, byte[] producerSnapshot) {
         content.lock();
         try {
-            content.ensureOpen();
+            content.opened();
             beforeCut(offset);
             if (producerSnapshot.length > 0) {
                 // Durable first: after a crash the empty log must not lack its open transactions.

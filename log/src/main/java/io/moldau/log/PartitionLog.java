@@ -19,6 +19,7 @@ import io.moldau.log.scrub.ScrubbedLog;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.space.DirectorySpace;
+import io.moldau.log.storage.OutOfDescriptorsException;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -292,6 +293,9 @@ public final class PartitionLog implements ScrubbedLog {
         try {
             int soundBytes = content.state().activeSize();
             return LogLoader.bytesToCheck(environment.storage(), home.directory(), content.opening(), soundBytes);
+        } catch (OutOfDescriptorsException e) {
+            // Only the order of recovery and its progress depend on this.
+            return 0;
         } catch (IOException e) {
             throw home.failed(e);
         }

@@ -158,6 +158,7 @@ final class SegmentReplacement {
                     return false;
                 }
                 home.prepare(() -> {
+                    home.requireDescriptor();
                     home.beforeChange();
                     home.beforeReplacement();
                     before.run();
@@ -247,7 +248,8 @@ final class SegmentReplacement {
             if (home.isRetired()) {
                 return null;
             }
-            var old = List.of(content.state().segments());
+            home.prepare(home::requireDescriptor);
+            var old = List.of(content.opened().segments());
             var arrived = copy.complete(
                     old,
                     saver.summary(),

@@ -10,12 +10,15 @@ import io.moldau.common.Uuid;
 import io.moldau.common.os.DescriptorBudget;
 import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.dir.LogDirState;
+import io.moldau.log.dir.LogDirs;
+import io.moldau.log.dir.LogDirsConfig;
 import io.moldau.log.storage.NioLogStorage;
 import io.moldau.log.storage.OpenFiles;
 import io.moldau.log.storage.OutOfDescriptorsException;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.MockTime;
 import io.moldau.testing.Seeds;
+import io.moldau.wire.record.BatchBuilder;
 import io.moldau.wire.record.ControlRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -23,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -114,15 +118,68 @@ class FewDescriptorsTest {
                         .isEqualTo(3),
                 () -> dirs.delete(partition));
 
-        for (Runnable step : steps) {
-            scarce = true;
-            assertThat(succeeds(step)).isFalse();
-            scarce = false;
-            step.run();
-        }
+        steps.forEach(this::failsOnlyWithoutDescriptors);
 
         assertThat(dirs.directories()).allMatch(LogDirState.Online.class::isInstance);
         assertThat(dirs.get(partition)).isNull();
+    }
+
+    @Test
+    void aTruncationOrCompactionWithoutADescriptorFailsAlone() throws IOException {
+        var time = new MockTime();
+        var fixture = new LogFixture(
+                refusing(new SimulatedStorage(time, new Random(1)), () -> scarce), Path.of("/data"), time);
+        for (int i = 0; i < 4; i++) {
+            fixture.log().roll();
+            fixture.append(fixture.batch(1));
+        }
+        fixture.dirs().close();
+        PartitionLog log = fixture.reopen();
+
+        failsOnlyWithoutDescriptors(() -> log.truncateTo(3));
+        failsOnlyWithoutDescriptors(() -> log.truncateTo(2));
+        try (var pinned = Objects.requireNonNull(log.pinSegments())) {
+            var empty = log.createCleaned(0);
+            failsOnlyWithoutDescriptors(() -> assertThat(
+                            log.replace(pinned, pinned.segments().subList(0, 1), empty))
+                    .isTrue());
+        }
+        assertThat(log.logEndOffset()).isEqualTo(2);
+        failsOnlyWithoutDescriptors(() -> log.truncateFullyAndStartAt(7));
+
+        assertThat(log.logStartOffset()).isEqualTo(7);
+    }
+
+    @Test
+    void aMoveWithoutADescriptorFailsAlone() throws IOException {
+        var time = new MockTime();
+        var disk = refusing(new SimulatedStorage(time, new Random(1)), () -> scarce);
+        Path target = Path.of("/second");
+        var dirs = LogDirs.open(
+                List.of(Path.of("/first"), target), disk, time, LogDirsConfig.defaults(new Random(1)), LogMetrics.NONE);
+        dirs.prefer(LogFixture.PARTITION.topicPartition(), Path.of("/first"));
+        PartitionLog log = dirs.getOrCreate(LogFixture.PARTITION, LogConfig.DEFAULTS);
+        ByteBuffer batch = new BatchBuilder()
+                .append(time.milliseconds(), new byte[1], new byte[1])
+                .build();
+        log.appendAsLeader(batch, LogFixture.EPOCH, AppendOrigin.CLIENT, time.milliseconds());
+
+        failsOnlyWithoutDescriptors(() -> dirs.moves().begin(log, target));
+        FutureLog copy = Objects.requireNonNull(dirs.moves().of(log.topicPartition()));
+        failsOnlyWithoutDescriptors(() -> copy.step(1 << 20, ByteBuffer.allocate(1 << 10)));
+        failsOnlyWithoutDescriptors(copy::prepare);
+        failsOnlyWithoutDescriptors(() -> assertThat(dirs.moves().finish(copy)).isTrue());
+
+        assertThat(dirs.directories()).allMatch(LogDirState.Online.class::isInstance);
+        assertThat(log.logDir()).isEqualTo(target);
+        assertThat(LogFixture.records(log)).hasSize(1);
+    }
+
+    private void failsOnlyWithoutDescriptors(Runnable step) {
+        scarce = true;
+        assertThat(succeeds(step)).isFalse();
+        scarce = false;
+        step.run();
     }
 
     @Test
