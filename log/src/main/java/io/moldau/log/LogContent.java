@@ -176,6 +176,10 @@ final class LogContent {
         if (refused != null) {
             throw new CorruptLogException(refused);
         }
+        if (home.isRetired()) {
+            // Its folder may be renamed or deleted meanwhile, or belong to another log after an undelete.
+            throw home.unreadable();
+        }
         openFiles();
     }
 

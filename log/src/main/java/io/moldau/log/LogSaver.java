@@ -80,6 +80,7 @@ final class LogSaver {
     private void openUnflushed(long flushedUpTo) {
         var current = content.state();
         if (!current.open()
+                && !home.isRetired()
                 && (!content.isKnown() || flushedUpTo < current.view().logEndOffset())) {
             content.opened();
         }

@@ -67,7 +67,6 @@ final class SegmentReplacement {
     /// [#pinSegments] in the form of [PartitionLog#viewForCleaning].
     @Nullable
     CleaningView viewForCleaning() {
-        content.opened();
         content.lock();
         try {
             var pinned = pinSegments();
@@ -90,7 +89,6 @@ final class SegmentReplacement {
     private @Nullable SegmentSet pin(boolean withProducers) {
         content.lock();
         try {
-            // First, since an undelete may rename the folder of a retired log while it is being opened.
             if (home.isRetired()) {
                 return null;
             }
@@ -242,7 +240,6 @@ final class SegmentReplacement {
     /// @return null if the copy is not ready
     @Nullable
     Vacated moveTo(FutureLog copy) {
-        content.opened();
         content.lock();
         try {
             if (home.isRetired()) {

@@ -1,6 +1,7 @@
 package io.moldau.log.dir;
 
 import io.moldau.common.ApiException;
+import io.moldau.common.Errors;
 import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.time.Time;
@@ -135,8 +136,8 @@ public final class LogRecovery {
         } catch (StorageException e) {
             giveUp(directory, List.of(next.log()));
         } catch (ApiException e) {
-            // One that is refused has said so.
-            if (next.log().refusal() == null) {
+            // One that is refused has said so, and one that was deleted meanwhile needs no recovery.
+            if (next.log().refusal() == null && e.error() != Errors.UNKNOWN_TOPIC_OR_PARTITION) {
                 LOG.error(
                         "A log cannot be used partition={} reason={}",
                         next.log().topicPartition(),

@@ -1,6 +1,7 @@
 package io.moldau.log.dir;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.log.LogConfig;
 import io.moldau.log.LogFixture;
@@ -133,7 +134,7 @@ class SegmentRacesTest {
     }
 
     @Test
-    void theCleanerDoesNotOpenALogThatIsInTheTrash() {
+    void nothingOpensALogThatIsInTheTrash() {
         var log = restartedLog();
         fixture.dirs().trash().add(log.topicPartition());
         before = (operation, path) -> assertThat(operation)
@@ -141,5 +142,8 @@ class SegmentRacesTest {
                 .doesNotStartWith("open");
 
         assertThat(log.pinSegments()).isNull();
+        log.flush();
+        assertThatThrownBy(() -> LogFixture.records(log)).hasMessageContaining("has been deleted");
+        assertThatThrownBy(() -> log.truncateTo(2)).hasMessageContaining("has been deleted");
     }
 }
