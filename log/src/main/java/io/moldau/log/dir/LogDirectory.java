@@ -524,14 +524,14 @@ final class LogDirectory implements LogJournal {
             if (log.view().recoveryPoint() < log.logEndOffset()) {
                 log.flush();
             }
-            saveUnforced(log);
+            saveWithoutFsync(log);
         } catch (ApiException e) {
             LOG.warn("An adopted log was not saved partition={} reason={}", log.topicPartition(), e.getMessage());
         }
     }
 
     /// The journal gets the log's state before any later note.
-    void saveUnforced(PartitionLog log) {
+    void saveWithoutFsync(PartitionLog log) {
         log.save(this, summary -> openJournal().saved(log.topicPartition(), summary));
     }
 

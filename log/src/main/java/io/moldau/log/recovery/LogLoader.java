@@ -172,7 +172,7 @@ public final class LogLoader {
         var knownEpochs = epochsInFile.isPresent() && epochRecovery.epochsAreRight(epochsInFile.get(), finder)
                 ? epochsInFile.get()
                 : null;
-        long endOffset = known.clean() ? soundEndOf(segments.getLast()).ofCleanLog() : -1;
+        long endOffset = known.clean() ? verifiedEndOf(segments.getLast()).ofCleanLog() : -1;
         var walk = endOffset < 0
                 ? recover(knownEpochs, gaps)
                 : walkFrom(segments, segments.getLast().sizeInBytes(), endOffset, knownEpochs);
@@ -339,8 +339,8 @@ public final class LogLoader {
         return known.clean() && known.gapsAreLosses() ? known.soundUpTo() : BaseOffsets.OPEN_END;
     }
 
-    private SoundEnd soundEndOf(LogSegment segment) {
-        return new SoundEnd(segment, segment == segments.getLast(), known, finder, scratch);
+    private VerifiedEnd verifiedEndOf(LogSegment segment) {
+        return new VerifiedEnd(segment, segment == segments.getLast(), known, finder, scratch);
     }
 
     /// Records before the log start may be torn or corrupt, which must not cost those after it.
@@ -365,10 +365,10 @@ public final class LogLoader {
             segment.resetTransactionIndex();
         }
         if (loadSoundIndexes(segment)) {
-            start = soundEndOf(segment).before(checkFrom());
+            start = verifiedEndOf(segment).before(checkFrom());
             if (known.soundUpTo() < checkFrom() && !hasLiveBatchAt(segment, start.position())) {
                 // Nothing is lost by checking the deleted records too, and no torn one stays before later appends.
-                start = soundEndOf(segment).before(known.soundUpTo());
+                start = verifiedEndOf(segment).before(known.soundUpTo());
             }
         }
         forgetFrom(segment, start.position(), start.offset());

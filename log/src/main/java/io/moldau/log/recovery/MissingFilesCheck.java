@@ -68,7 +68,7 @@ final class MissingFilesCheck {
     /// A flipped bit in its header does not make it another batch.
     private boolean hasLastBatch(LogSegment active, LogDigest digest) throws IOException {
         return active.crcAt(digest.lastBatchPosition(), scratch) == digest.lastBatchCrc()
-                || SoundEnd.lastBatchOf(active, digest) != null;
+                || VerifiedEnd.lastBatchOf(active, digest) != null;
     }
 
     /// The segments are those that were there when the log was last written down, whatever came

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds the byte of a segment at which the records end that need no check. A corrupt header before that byte must
 /// neither move the log's end nor have later batches truncated. Used by one thread.
-final class SoundEnd {
+final class VerifiedEnd {
 
     private final LogSegment segment;
     private final boolean isLast;
@@ -23,7 +23,7 @@ final class SoundEnd {
     private final int size;
 
     /// @param isLast whether it is the log's last segment
-    SoundEnd(LogSegment segment, boolean isLast, OpeningState known, BatchFinder finder, ByteBuffer scratch) {
+    VerifiedEnd(LogSegment segment, boolean isLast, OpeningState known, BatchFinder finder, ByteBuffer scratch) {
         this.segment = segment;
         this.isLast = isLast;
         this.known = known;
