@@ -133,6 +133,10 @@ final class LogDirJournal {
             torn |= !replay.read(journal.getValue(), storage);
             generation = Math.max(generation, journal.getKey());
         }
+        if (!hasCheckpoint && newer.firstKey() == 0 && replay.logs.isEmpty()) {
+            // The first start ended before it had changed a log, so these may still be Kafka's.
+            return null;
+        }
         // Journals before the one that the checkpoint goes with are deleted.
         boolean lacking = hasCheckpoint ? newer.isEmpty() && !clean : newer.firstKey() != 0;
         if (damaged || lacking) {

@@ -2,6 +2,7 @@ package io.moldau.log.recovery;
 
 import static io.moldau.log.storage.ScarceDescriptors.refusing;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.moldau.log.LogFixture;
 import io.moldau.log.PartitionLog;
@@ -20,7 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/// Adoption accepts a gap between segments as Kafka's. A power loss after the first start must not leave one.
+/// Adoption accepts a gap between segments as Kafka's. A power loss must neither add one nor make it count as a loss.
 @StagesFaults
 class AdoptedLogPowerLossTest {
 
@@ -59,20 +60,44 @@ class AdoptedLogPowerLossTest {
         assertThat(log.view().recoveryPoint()).isOne();
     }
 
+    @Test
+    void anInterruptedFirstStartKeepsTheRecordsAfterKafkasGap() throws IOException {
+        boolean interrupted = true;
+        for (int step = 1; interrupted; step++) {
+            SimulatedStorage disk = kafkaDirectory();
+            writeSegment(disk, 5);
+            disk.crashAt(step);
+            Throwable failure = catchThrowable(() -> new LogFixture(disk, DIRECTORY, time));
+            interrupted = disk.hasCrashed();
+            assertThat(failure == null || interrupted).as("%s", failure).isTrue();
+            disk.cutPower(SimulatedStorage.Unforced.RANDOM);
+
+            PartitionLog log = new LogFixture(disk, DIRECTORY, time).log();
+
+            assertThat(LogFixture.records(log).stream().map(Record::offset)).containsExactly(0L, 5L);
+        }
+    }
+
+    /// Of a Kafka that was killed.
     private SimulatedStorage kafkaDirectory() throws IOException {
         var disk = new SimulatedStorage(time, new Random(1));
         disk.createDirectories(FOLDER);
         PartitionMetadataFile.check(disk, FOLDER, LogFixture.PARTITION.topicId(), false);
+        writeSegment(disk, 0);
+        disk.syncDirectory(DIRECTORY);
+        disk.syncDirectory(Path.of("/"));
+        return disk;
+    }
+
+    private void writeSegment(SimulatedStorage disk, long offset) throws IOException {
         ByteBuffer batch = new BatchBuilder()
+                .baseOffset(offset)
                 .partitionLeaderEpoch(LogFixture.EPOCH)
                 .append(time.milliseconds(), new byte[1], new byte[1])
                 .build();
         byte[] bytes = new byte[batch.remaining()];
         batch.get(bytes);
-        disk.replace(SegmentFiles.path(FOLDER, 0, SegmentFiles.LOG), bytes, true);
-        disk.syncDirectory(DIRECTORY);
-        disk.syncDirectory(Path.of("/"));
-        return disk;
+        disk.replace(SegmentFiles.path(FOLDER, offset, SegmentFiles.LOG), bytes, true);
     }
 
     /// Of all that was not fsynced, only the newest segment reaches the disk.
