@@ -63,7 +63,11 @@ public final class ProducerSnapshot {
 
     /// A snapshot that any log accepts, as it does Kafka's.
     public static byte[] withoutOwner(ProducerStates states) {
-        byte[] owned = format(states, new Owner(Uuid.ZERO, 0, 0));
+        return withoutOwner(format(states, new Owner(Uuid.ZERO, 0, 0)));
+    }
+
+    /// @param owned intact, and with an [#owner]
+    public static byte[] withoutOwner(byte[] owned) {
         byte[] content = Arrays.copyOf(owned, owned.length - OWNER_SIZE);
         ByteBuffer.wrap(content).putInt(CRC_OFFSET, (int) crc(content));
         return content;

@@ -3,18 +3,22 @@ package io.moldau.ops.adopt;
 import io.moldau.broker.lifecycle.AdoptionMark;
 import io.moldau.broker.lifecycle.PositionFile;
 import io.moldau.common.disk.FileFormat;
+import io.moldau.log.producer.ProducerSnapshot;
+import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.metadata.quorum.admission.AdmissionFiles;
 import io.moldau.metadata.quorum.admission.AdoptedMetadata;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /// Hands a node's directories from Kafka to Moldau, and back. Both can be repeated after an interruption: a node
 /// starts only when every directory with data has its [AdoptionMark], and the marks are written last.
 public final class Handover {
 
     private static final String QUORUM_DIRECTORY = "__cluster_metadata";
+    private static final Pattern PARTITION = Pattern.compile(".+-\\d+");
 
     public enum State {
         /// Kafka's, or nobody's.
@@ -115,11 +119,26 @@ public final class Handover {
                 // A partition's folder can have such a name too.
                 if (isOwnFile(name) && !storage.isDirectory(directory.resolve(name))) {
                     storage.delete(directory.resolve(name));
+                } else if (PARTITION.matcher(name).matches()) {
+                    removeSnapshotOwners(directory.resolve(name));
                 }
             }
             storage.syncDirectory(directory);
             storage.delete(directory.resolve(AdoptionMark.FILE_NAME));
             storage.syncDirectory(directory);
+        }
+    }
+
+    /// Kafka keeps the snapshot of Moldau's stop if it rolls at that offset. With an owner it would make the gap that
+    /// Kafka's compaction leaves there count as a loss.
+    private void removeSnapshotOwners(Path folder) throws IOException {
+        for (String name : storage.list(folder)) {
+            if (SegmentFiles.offsetOf(name, SegmentFiles.PRODUCER_SNAPSHOT) >= 0) {
+                byte[] content = storage.readAll(folder.resolve(name));
+                if (ProducerSnapshot.owner(content).isPresent() && ProducerSnapshot.isIntact(content)) {
+                    storage.replace(folder.resolve(name), ProducerSnapshot.withoutOwner(content), true);
+                }
+            }
         }
     }
 

@@ -9,6 +9,8 @@ import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.lifecycle.AdoptionCheck;
 import io.moldau.broker.lifecycle.KafkaTakeover;
 import io.moldau.common.Uuid;
+import io.moldau.log.producer.ProducerSnapshot;
+import io.moldau.log.producer.ProducerStates;
 import io.moldau.log.recovery.PartitionMetadataFile;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.NioLogStorage;
@@ -284,6 +286,19 @@ class AdoptCommandTest {
         startMoldau();
         assertThat(findings("--undo")).isEmpty();
         assertThat(files()).isEqualTo(before);
+    }
+
+    @Test
+    void theSnapshotOfAnEarlierAttemptLosesItsOwner() throws IOException {
+        Path snapshot = kafka.data.resolve("orders-0").resolve("%020d.snapshot".formatted(0));
+        byte[] owned = ProducerSnapshot.format(new ProducerStates(), new ProducerSnapshot.Owner(Uuid.ZERO, 0, 0));
+        for (String[] flags : new String[][] {{}, {"--undo"}}) {
+            Files.write(snapshot, owned);
+
+            assertThat(findings(flags)).isEmpty();
+
+            assertThat(snapshot).hasBinaryContent(ProducerSnapshot.withoutOwner(new ProducerStates()));
+        }
     }
 
     @Test
