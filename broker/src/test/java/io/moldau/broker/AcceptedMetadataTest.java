@@ -121,6 +121,19 @@ class AcceptedMetadataTest {
     }
 
     @Test
+    void aLogThatCannotBeOpenedDoesNotPreventTheRegistrationAndItsEpochCounts() throws Exception {
+        int abandonedEpoch = 1 << 24;
+        Path refused = Files.createDirectory(directory(2).resolve("refused-0"));
+        Files.writeString(refused.resolve("partition.metadata"), "corrupt");
+        Files.writeString(refused.resolve("leader-epoch-checkpoint"), "0\n1\n" + abandonedEpoch + " 0\n");
+        accept(2);
+
+        start(CONTROLLER, 1, 2);
+
+        assertThat(registration(2).leaderEpoch()).isGreaterThan(abandonedEpoch);
+    }
+
+    @Test
     void aBrokerThatRefusedItsControllerStillCountsAsCleanlyStopped() throws Exception {
         start(CONTROLLER, 1);
         write("after-the-backup");

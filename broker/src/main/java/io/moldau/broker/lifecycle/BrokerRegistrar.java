@@ -246,10 +246,11 @@ public final class BrokerRegistrar implements MetadataPublisher {
     }
 
     private void register() {
-        controller
-                .register(registration.get().toBuilder()
+        // Inside the future, so that a failure to build the request is logged and retried like any other.
+        CompletableFuture.completedFuture(registration)
+                .thenCompose(request -> controller.register(request.get().toBuilder()
                         .setWasRegistered(wasRegistered)
-                        .build())
+                        .build()))
                 .whenCompleteAsync((response, failure) -> carryOut(onRegistration(response, failure)), executor);
     }
 

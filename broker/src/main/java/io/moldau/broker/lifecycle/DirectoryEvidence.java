@@ -45,10 +45,7 @@ public final class DirectoryEvidence implements MetadataPublisher {
                         .setWriteCount(previous.writeCount()))
                 .setMissingReplicasTruncated(logs.missingFolders().size() > MAX_MISSING);
         if (previous.wasInvalidated()) {
-            registration.setAbandonedLeaderEpoch(logs.logs().stream()
-                    .mapToInt(log -> log.view().latestEpoch())
-                    .max()
-                    .orElse(-1));
+            registration.setAbandonedLeaderEpoch(logs.highestLeaderEpoch());
         }
         logs.missingFolders().stream()
                 .limit(MAX_MISSING)

@@ -9,6 +9,7 @@ import io.moldau.log.space.SpaceLevel;
 import io.moldau.log.storage.LogFile;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.LogStorage.Access;
+import io.moldau.log.storage.StorageException;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -66,6 +67,14 @@ public final class CorruptLogs {
             return log.epochForOffset(offset);
         } catch (ApiException refused) {
             return storedEpochAt(log, offset);
+        }
+    }
+
+    int latestEpoch(PartitionLog log) {
+        try {
+            return log.view().latestEpoch();
+        } catch (ApiException | StorageException unusable) {
+            return storedEpochAt(log, Long.MAX_VALUE);
         }
     }
 

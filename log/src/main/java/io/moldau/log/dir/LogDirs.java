@@ -666,6 +666,11 @@ public final class LogDirs implements AutoCloseable {
         return Collections.unmodifiableCollection(logs.values());
     }
 
+    /// The highest leader epoch of any log, also of one that cannot be opened; -1 if there is none.
+    public int highestLeaderEpoch() {
+        return logs.values().stream().mapToInt(corruptLogs::latestEpoch).max().orElse(-1);
+    }
+
     /// The logs that [need watching][PartitionLog#needsWatching]. Costs nothing for the others.
     public List<PartitionLog> watchedLogs() {
         return environment.watchList().current(logs::get);

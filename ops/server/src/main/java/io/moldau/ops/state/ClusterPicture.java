@@ -175,7 +175,8 @@ public final class ClusterPicture {
 
     private static Map<TopicPartition, Long> sizes(NodeView.Broker broker, Path path) {
         return broker.logs().logs().stream()
-                .filter(log -> log.space().path().equals(path))
+                // A log in doubt would be recovered by this thread, or may be refused.
+                .filter(log -> log.space().path().equals(path) && !log.isInDoubt())
                 .collect(Collectors.toMap(
                         PartitionLog::topicPartition, log -> log.view().sizeInBytes(), Long::sum));
     }
