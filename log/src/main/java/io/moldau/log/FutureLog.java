@@ -1,5 +1,6 @@
 package io.moldau.log;
 
+import io.moldau.common.ApiException;
 import io.moldau.common.Uuid;
 import io.moldau.log.epoch.LeaderEpochCheckpoint;
 import io.moldau.log.epoch.LeaderEpochHistory;
@@ -164,7 +165,7 @@ public final class FutureLog {
     /// @return how many bytes were gone over; 0 if there was nothing to copy, -1 if log or copy
     ///     are gone
     /// @throws StorageException if one of the two directories failed
-    /// @throws io.moldau.common.ApiException if the log holds a damaged batch, or the target is full
+    /// @throws ApiException if the log holds a damaged batch, or the target is full
     public synchronized int step(int budget, ByteBuffer buffer) {
         if (closed) {
             return -1;
@@ -632,18 +633,18 @@ public final class FutureLog {
     }
 
     private void commit(LogSummary summary) throws IOException {
-        long cleaned = log.cleanedUpTo();
         var home = logDir.resolve(log.topicPartition().toString());
-        onTarget(() -> {
-            if (cleaned >= 0) {
-                journal.cleaned(log, cleaned);
-                journal.saveCleanedUpTo();
+        try {
+            onTarget(() -> announce(summary));
+        } catch (ApiException e) {
+            // The log stays where it is, and a later one of its name must not inherit what was noted here.
+            try {
+                journal.forget(log);
+            } catch (IOException failure) {
+                throw journal.failed(log, failure);
             }
-            journal.arriving(log, summary);
-            if (log.mayHaveGaps()) {
-                journal.gapsMayCome(log);
-            }
-        });
+            throw e;
+        }
         try {
             storage.rename(directory, home);
             storage.syncDirectory(logDir);
@@ -656,6 +657,18 @@ public final class FutureLog {
         }
         for (var part : parts.values()) {
             part.copy.movedTo(home);
+        }
+    }
+
+    private void announce(LogSummary summary) throws IOException {
+        long cleaned = log.cleanedUpTo();
+        if (cleaned >= 0) {
+            journal.cleaned(log, cleaned);
+            journal.saveCleanedUpTo();
+        }
+        journal.arriving(log, summary);
+        if (log.mayHaveGaps()) {
+            journal.gapsMayCome(log);
         }
     }
 

@@ -39,6 +39,11 @@ public interface LogJournal {
     /// anew. Durable on return.
     void beforeDeletion(PartitionLog log) throws IOException;
 
+    /// As [#beforeDeletion], for a log that is elsewhere already. On a full disk it is durable with the next note.
+    default void forget(PartitionLog log) throws IOException {
+        beforeDeletion(log);
+    }
+
     /// The log comes from another directory, as this says, and is about to be written to here.
     /// Durable on return.
     void arriving(PartitionLog log, LogSummary summary) throws IOException;

@@ -2,6 +2,7 @@ package io.moldau.log.dir;
 
 import io.moldau.common.TopicPartition;
 import io.moldau.log.storage.DerivedFiles;
+import io.moldau.log.storage.DiskException;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -9,6 +10,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToLongFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Up to where the logs of one directory have been compacted, in Kafka's file `cleaner-offset-checkpoint`. An offset in
 /// it that is too small costs work; one that is too large would let old values return, so a log that gets shorter is
@@ -17,10 +20,14 @@ final class CleanerCheckpoint {
 
     static final String FILE_NAME = "cleaner-offset-checkpoint";
 
+    private static final Logger LOG = LoggerFactory.getLogger(CleanerCheckpoint.class);
+
     private final LogStorage storage;
     private final Path file;
     private final ConcurrentHashMap<TopicPartition, Long> offsets;
     private volatile boolean unwritten;
+    /// The file has an offset that must not be believed after a restart.
+    private volatile boolean tooHigh;
 
     private CleanerCheckpoint(LogStorage storage, Path file, Map<TopicPartition, Long> offsets) {
         this.storage = storage;
@@ -37,13 +44,15 @@ final class CleanerCheckpoint {
         var stored = DerivedFiles.readInLogDir(storage, () -> OffsetCheckpoint.read(storage, file));
         if (stored == null) {
             // It would miss truncations from now on, and may be readable at the next start.
-            storage.delete(file);
-            storage.syncDirectory(logDir);
+            delete(storage, file);
             return empty(storage, logDir);
         }
         var checkpoint = new CleanerCheckpoint(storage, file, stored);
-        checkpoint.unwritten = checkpoint.offsets.keySet().retainAll(partitions);
         checkpoint.offsets.replaceAll((partition, offset) -> Math.min(offset, atMost.applyAsLong(partition)));
+        if (!partitions.containsAll(stored.keySet())) {
+            // A new log of such a name would inherit the offset at the next start.
+            checkpoint.lower(() -> checkpoint.offsets.keySet().retainAll(partitions));
+        }
         return checkpoint;
     }
 
@@ -68,25 +77,50 @@ final class CleanerCheckpoint {
 
     /// The log is going to end at `offset`. Durable on return.
     void limit(TopicPartition partition, long offset) throws IOException {
-        if (get(partition) > offset) {
-            put(partition, offset);
-            write();
+        if (get(partition) > offset || tooHigh) {
+            lower(() -> offsets.computeIfPresent(partition, (_, known) -> Math.min(known, offset)));
         }
     }
 
     /// The log is going to be deleted. Durable on return.
     void remove(TopicPartition partition) throws IOException {
-        if (offsets.remove(partition) != null) {
-            unwritten = true;
-            write();
+        if (offsets.containsKey(partition) || tooHigh) {
+            lower(() -> offsets.remove(partition));
         }
+    }
+
+    /// Needs no free space, since truncations and deletions are what frees it.
+    private synchronized void lower(Runnable change) throws IOException {
+        tooHigh = true;
+        change.run();
+        unwritten = true;
+        try {
+            write();
+        } catch (IOException e) {
+            if (!DiskException.isFull(e)) {
+                throw e;
+            }
+            LOG.warn("The disk is full, so a restart may compact its logs again file={}", file);
+            delete(storage, file);
+        }
+        tooHigh = false;
+    }
+
+    private static void delete(LogStorage storage, Path file) throws IOException {
+        storage.delete(file);
+        storage.syncDirectory(LogStorage.parent(file));
     }
 
     synchronized void write() throws IOException {
         if (unwritten) {
             // First, so that what is put meanwhile is written the next time.
             unwritten = false;
-            OffsetCheckpoint.write(storage, file, Map.copyOf(offsets));
+            try {
+                OffsetCheckpoint.write(storage, file, Map.copyOf(offsets));
+            } catch (IOException e) {
+                unwritten = true;
+                throw e;
+            }
         }
     }
 }

@@ -386,6 +386,14 @@ final class LogDirJournal {
         force();
     }
 
+    /// As [#removed], but written before the next note, since the disk is full.
+    synchronized void removedLater(TopicPartition partition) throws IOException {
+        logs.remove(partition);
+        byte[] frame = frame(REMOVED, out -> JournalFrames.write(out, partition));
+        deferred.write(frame);
+        deferred.write(frame);
+    }
+
     /// Records a log under a second name, before its folder gets that name. Durable on return.
     void copy(TopicPartition from, TopicPartition to, Uuid topicId) throws IOException {
         synchronized (this) {

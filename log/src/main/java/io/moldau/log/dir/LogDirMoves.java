@@ -199,7 +199,7 @@ public final class LogDirMoves {
         var partition = log.topicPartition();
         var owner = directories.at(LogStorage.parent(vacated.directory()));
         try {
-            vacated.journal().beforeDeletion(log);
+            vacated.journal().forget(log);
             if (storage.exists(vacated.directory())) {
                 var renamed = owner.path().resolve(LogDirectory.deletionName(partition, Uuid.random(random)));
                 storage.rename(vacated.directory(), renamed);

@@ -325,6 +325,18 @@ final class LogDirectory implements LogJournal {
     }
 
     @Override
+    public void forget(PartitionLog log) throws IOException {
+        try {
+            beforeDeletion(log);
+        } catch (IOException e) {
+            if (!DiskException.isFull(e)) {
+                throw e;
+            }
+            openJournal().removedLater(log.topicPartition());
+        }
+    }
+
+    @Override
     public void arriving(PartitionLog log, LogSummary summary) throws IOException {
         openJournal().saved(log.topicPartition(), summary);
         openJournal().dirty(log.topicPartition(), log.topicId());
@@ -357,7 +369,7 @@ final class LogDirectory implements LogJournal {
                 log.renameClosed(name.toString());
                 return log;
             });
-            beforeDeletion(log);
+            forget(log);
             if (cleanedUpTo >= 0) {
                 cleaned.put(name, cleanedUpTo);
             }
