@@ -604,7 +604,7 @@ final class LogContent {
         return seen.segments() != state.segments();
     }
 
-    static boolean isMissingFile(IOException failure) {
+    private static boolean isMissingFile(IOException failure) {
         for (Throwable at = failure; at != null; at = at.getCause()) {
             // A file whose idle descriptor was closed reports its missing name as corruption.
             if (at instanceof NoSuchFileException || at instanceof CorruptLogException) {

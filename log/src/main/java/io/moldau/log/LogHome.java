@@ -20,6 +20,8 @@ import io.moldau.log.storage.StorageException;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Where a log lives: the partition's own directory, which the first append makes, and the log directory that is in.
 ///
@@ -28,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Changes are made under the log's lock. Any thread may ask where the log is, and report a failure.
 final class LogHome {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LogHome.class);
 
     /// Where the log is; changes as a whole when it moves.
     ///
@@ -98,11 +102,6 @@ final class LogHome {
     /// Whether the log was closed, given up or deleted.
     boolean isRetired() {
         return retired;
-    }
-
-    /// Whether the directory has been renamed for deletion, or is about to be.
-    boolean isRenamedAway() {
-        return renamedAway;
     }
 
     void retire() {
@@ -176,6 +175,11 @@ final class LogHome {
     /// As [#unlessOutOfDescriptors], for a step that has changed nothing. A bad sector fails only that step, and its
     /// segment is repaired.
     RuntimeException readFailed(IOException e) {
+        if (retired || renamedAway) {
+            // Its files are closed or renamed, so this says nothing about the disk.
+            LOG.debug("A log was deleted or closed while it was read partition={}", topicPartition, e);
+            return unreadable();
+        }
         if (e instanceof DiskException disk) {
             long segment = SegmentFiles.repairedWithSegment(disk.file());
             if (segment >= 0 && isBadSector(disk)) {

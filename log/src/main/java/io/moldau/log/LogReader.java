@@ -78,7 +78,7 @@ final class LogReader {
                 }
             } catch (IOException e) {
                 if (!content.hasOtherSegments(current, e)) {
-                    throw readFailed(e);
+                    throw home.readFailed(e);
                 }
             }
             // A deleted log keeps its closed segments, so another attempt would find the same.
@@ -101,16 +101,6 @@ final class LogReader {
                         home.topicPartition().hashCode(),
                         offset,
                         environment.time().nanoseconds());
-    }
-
-    /// A read that overlaps the deletion of its log can miss a file, which is not a disk failure.
-    private RuntimeException readFailed(IOException e) {
-        if ((home.isRetired() || home.isRenamedAway())
-                && (e instanceof ClosedChannelException || LogContent.isMissingFile(e))) {
-            LOG.debug("A log was deleted or closed while it was read partition={}", home.topicPartition(), e);
-            return home.unreadable();
-        }
-        return home.readFailed(e);
     }
 
     private @Nullable LogSlice slice(
@@ -207,7 +197,7 @@ final class LogReader {
                         current, epoch, end, environment.scratch().get());
             } catch (IOException e) {
                 if (home.isRetired() || !content.hasOtherSegments(current, e)) {
-                    throw readFailed(e);
+                    throw home.readFailed(e);
                 }
             }
         }
@@ -225,7 +215,7 @@ final class LogReader {
                 return firstAborted(current, fromOffset, upToOffset, limit);
             } catch (IOException e) {
                 if (!content.hasOtherSegments(current, e)) {
-                    throw readFailed(e);
+                    throw home.readFailed(e);
                 }
                 if (fromOffset < content.view().localLogStartOffset()) {
                     // The caller has records whose aborts can no longer be listed.
@@ -287,7 +277,7 @@ final class LogReader {
             end = Math.min(end, slice.nextOffset(end, environment.scratch().get()));
         } catch (IOException e) {
             if (!content.hasOtherSegments(current, e)) {
-                throw readFailed(e);
+                throw home.readFailed(e);
             }
             // A segment went while we were looking. To tell of more transactions than needed does no harm.
         }
@@ -337,7 +327,7 @@ final class LogReader {
                 }
             } catch (IOException e) {
                 if (!content.hasOtherSegments(current, e)) {
-                    throw readFailed(e);
+                    throw home.readFailed(e);
                 }
             }
             // A segment went while we were looking: look again at what is there now.

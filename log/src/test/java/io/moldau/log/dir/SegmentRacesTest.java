@@ -9,6 +9,7 @@ import io.moldau.log.PartitionLog;
 import io.moldau.log.clean.CleanerConfig;
 import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.storage.LogStorage;
+import io.moldau.log.storage.NioLogStorage;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.Await;
 import io.moldau.testing.MockTime;
@@ -21,6 +22,9 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A file that is missing or closed because of another thread's work is not a disk failure.
 class SegmentRacesTest {
@@ -131,6 +135,27 @@ class SegmentRacesTest {
 
         assertThat(begun).isTrue();
         assertThat(log.logEndOffset()).isEqualTo(10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLookUpByTimeReadsASegmentThatADeletionHasClosed(boolean trash, @TempDir Path directory) {
+        var files = new LogFixture(new NioLogStorage(), directory, time);
+        files.append(files.batch(1));
+        files.log().roll();
+        files.dirs().close();
+        var log = files.reopen();
+        log.open();
+        if (trash) {
+            files.dirs().trash().add(log.topicPartition());
+        } else {
+            files.dirs().delete(log.topicPartition());
+        }
+
+        assertThatThrownBy(log::maxTimestamp).hasMessageContaining("has been deleted");
+
+        assertThat(files.dirs().directories()).allMatch(LogDirState.Online.class::isInstance);
+        files.dirs().close();
     }
 
     @Test
