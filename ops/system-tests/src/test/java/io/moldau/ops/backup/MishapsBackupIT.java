@@ -110,6 +110,7 @@ class MishapsBackupIT {
         for (int i = 1; i <= 4; i++) {
             produce("large", LARGE + i);
         }
+        byte[] intact = Files.readAllBytes(segment("original", "large"));
         try (var file = new RandomAccessFile(segment("original", "large").toFile(), "rw")) {
             file.seek(RecordBatch.LENGTH_OFFSET);
             long second = RecordBatch.LOG_OVERHEAD + file.readInt();
@@ -117,7 +118,12 @@ class MishapsBackupIT {
             file.writeInt(256);
         }
 
-        assertThat(cluster("create").output()).contains("large-0", "at offset 1", "CORRUPT_MESSAGE");
+        // The backup waits until the leader has restored the epoch from its checkpoint.
+        cluster("create").succeeded();
+
+        replaceNode();
+        cluster("restore").succeeded();
+        assertThat(Files.readAllBytes(segment("restored", "large"))).isEqualTo(intact);
     }
 
     @Test
