@@ -90,6 +90,11 @@ public final class DirectorySpace {
         }
     }
 
+    /// Whether that is the name of a file that only reserves space.
+    public static boolean isReserve(String name) {
+        return name.equals(SpaceReserve.FILE_NAME) || name.equals(SpaceReserve.LAST_FILE_NAME);
+    }
+
     public Path path() {
         return path;
     }

@@ -5,6 +5,7 @@ import io.moldau.broker.lifecycle.PositionFile;
 import io.moldau.common.disk.FileFormat;
 import io.moldau.log.producer.ProducerSnapshot;
 import io.moldau.log.segment.SegmentFiles;
+import io.moldau.log.space.DirectorySpace;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.metadata.quorum.admission.AdmissionFiles;
 import io.moldau.metadata.quorum.admission.AdoptedMetadata;
@@ -145,6 +146,7 @@ public final class Handover {
     /// Not by the prefix alone: an operator may keep a backup or a settings file here. The mark is not among them.
     private static boolean isOwnFile(String name) {
         return (name.startsWith("moldau-") && FileFormat.of(name).isPresent())
+                || DirectorySpace.isReserve(name)
                 || List.of(
                                 AdoptedMetadata.FILE_NAME,
                                 AdoptedMetadata.FILE_NAME + ".tmp",

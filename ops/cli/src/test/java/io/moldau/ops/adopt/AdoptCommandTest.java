@@ -284,6 +284,7 @@ class AdoptCommandTest {
         var before = files();
         adopt();
         startMoldau();
+        Files.createFile(kafka.data.resolve(".moldau-reserve"));
         assertThat(findings("--undo")).isEmpty();
         assertThat(files()).isEqualTo(before);
     }
