@@ -45,6 +45,11 @@ public interface LogStorage {
     /// The names in a directory, sorted; none if there is no such directory.
     List<String> list(Path directory) throws IOException;
 
+    /// Opens a directory and closes it again, to learn whether a descriptor is available.
+    default void probe(Path directory) throws IOException {
+        list(directory);
+    }
+
     long size(Path path) throws IOException;
 
     long lastModifiedMs(Path path) throws IOException;

@@ -104,6 +104,12 @@ public final class NioLogStorage implements LogStorage {
     }
 
     @Override
+    public void probe(Path directory) throws IOException {
+        files.withDescriptor(directory, () -> Files.newDirectoryStream(directory))
+                .close();
+    }
+
+    @Override
     public long size(Path path) throws IOException {
         return Files.size(path);
     }

@@ -38,7 +38,7 @@ public final class OutOfDescriptorsException extends IOException {
     /// needs one, and cannot fail without taking the log directory offline.
     public static void checkBeforeRename(LogStorage storage, Path folder) throws IOException {
         if (storage.isDirectory(folder)) {
-            storage.list(folder);
+            storage.probe(folder);
         }
     }
 }

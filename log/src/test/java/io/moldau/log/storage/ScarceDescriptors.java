@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
 public final class ScarceDescriptors {
 
     private static final Set<String> NEED_A_DESCRIPTOR =
-            Set.of("open", "openLongLived", "list", "readAll", "replace", "syncDirectory");
+            Set.of("open", "openLongLived", "list", "probe", "readAll", "replace", "syncDirectory");
 
     private ScarceDescriptors() {}
 
