@@ -32,6 +32,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -105,14 +106,8 @@ final class LogDirJournal {
     /// @param markerMs when the clean-shutdown marker was written, -1 if there is none
     /// @return null if there is nothing to be believed
     static @Nullable LogDirJournal read(LogStorage storage, Path logDir, long markerMs) throws IOException {
-        var journals = new TreeMap<Long, Path>();
-        boolean hasCheckpoint = false;
-        for (var name : storage.list(logDir)) {
-            hasCheckpoint |= name.equals(CHECKPOINT);
-            if (isJournal(storage, logDir, name)) {
-                journals.put(Long.parseLong(name.substring(JOURNAL.length())), logDir.resolve(name));
-            }
-        }
+        var journals = journalsIn(storage, logDir);
+        boolean hasCheckpoint = storage.exists(logDir.resolve(CHECKPOINT));
         var replay = new JournalReplay(storage.bootId(), directoryId(storage, logDir));
         boolean damaged = false;
         if (hasCheckpoint) {
@@ -196,10 +191,10 @@ final class LogDirJournal {
 
     /// A directory that remembers nothing yet.
     static LogDirJournal empty(LogStorage storage, Path logDir) throws IOException {
-        for (var name : storage.list(logDir)) {
-            if (name.equals(CHECKPOINT) || isJournal(storage, logDir, name)) {
-                storage.delete(logDir.resolve(name));
-            }
+        storage.delete(logDir.resolve(CHECKPOINT));
+        // Newest first: without the first one, the others would pass for what is left of a corrupt directory.
+        for (Path file : journalsIn(storage, logDir).descendingMap().values()) {
+            storage.delete(file);
         }
         return new LogDirJournal(
                 storage, logDir, new JournalReplay(storage.bootId(), directoryId(storage, logDir)), -1, false, false);
@@ -577,11 +572,19 @@ final class LogDirJournal {
                 && !storage.isDirectory(logDir.resolve(name));
     }
 
-    private void deleteJournalsBefore(long number) throws IOException {
+    private static NavigableMap<Long, Path> journalsIn(LogStorage storage, Path logDir) throws IOException {
+        var journals = new TreeMap<Long, Path>();
         for (var name : storage.list(logDir)) {
-            if (isJournal(storage, logDir, name) && Long.parseLong(name.substring(JOURNAL.length())) < number) {
-                storage.delete(logDir.resolve(name));
+            if (isJournal(storage, logDir, name)) {
+                journals.put(Long.parseLong(name.substring(JOURNAL.length())), logDir.resolve(name));
             }
+        }
+        return journals;
+    }
+
+    private void deleteJournalsBefore(long number) throws IOException {
+        for (Path file : journalsIn(storage, logDir).headMap(number).values()) {
+            storage.delete(file);
         }
     }
 

@@ -20,6 +20,8 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Adoption accepts a gap between segments as Kafka's. A power loss must neither add one nor make it count as a loss.
 @StagesFaults
@@ -60,17 +62,26 @@ class AdoptedLogPowerLossTest {
         assertThat(log.view().recoveryPoint()).isOne();
     }
 
-    @Test
-    void anInterruptedFirstStartKeepsTheRecordsAfterKafkasGap() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anInterruptedFirstStartKeepsTheRecordsAfterKafkasGap(boolean afterAFullDisk) throws IOException {
         boolean interrupted = true;
         for (int step = 1; interrupted; step++) {
             SimulatedStorage disk = kafkaDirectory();
             writeSegment(disk, 5);
+            // Each attempt to write the first checkpoint leaves a journal.
+            for (int number = 0; afterAFullDisk && number < 3; number++) {
+                disk.replace(DIRECTORY.resolve("moldau-log-journal-" + number), new byte[0], true);
+            }
             disk.crashAt(step);
             Throwable failure = catchThrowable(() -> new LogFixture(disk, DIRECTORY, time));
             interrupted = disk.hasCrashed();
             assertThat(failure == null || interrupted).as("%s", failure).isTrue();
-            disk.cutPower(SimulatedStorage.Unforced.RANDOM);
+            if (afterAFullDisk) {
+                disk.killProcess();
+            } else {
+                disk.cutPower(SimulatedStorage.Unforced.RANDOM);
+            }
 
             PartitionLog log = new LogFixture(disk, DIRECTORY, time).log();
 
