@@ -39,7 +39,8 @@ public interface LogJournal {
     /// anew. Durable on return.
     void beforeDeletion(PartitionLog log) throws IOException;
 
-    /// As [#beforeDeletion], for a log that is elsewhere already. On a full disk it is durable with the next note.
+    /// As [#beforeDeletion], for a log that is elsewhere already. Without space or a descriptor, it is durable
+    /// with the next note.
     default void forget(PartitionLog log) throws IOException {
         beforeDeletion(log);
     }

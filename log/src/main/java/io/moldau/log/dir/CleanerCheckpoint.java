@@ -26,7 +26,7 @@ final class CleanerCheckpoint {
     private final Path file;
     private final ConcurrentHashMap<TopicPartition, Long> offsets;
     private volatile boolean unwritten;
-    /// The file has an offset that must not be believed after a restart.
+    /// A write has failed, and the file has an offset that must not be believed after a restart.
     private volatile boolean tooHigh;
 
     private CleanerCheckpoint(LogStorage storage, Path file, Map<TopicPartition, Long> offsets) {
@@ -89,11 +89,27 @@ final class CleanerCheckpoint {
         }
     }
 
-    /// Needs no free space, since truncations and deletions are what frees it.
+    /// Repeats a [#limit] or [#remove] that has failed, before a log can grow past the offset in the file.
+    void beforeChange() throws IOException {
+        if (tooHigh) {
+            lower(() -> {});
+        }
+    }
+
     private synchronized void lower(Runnable change) throws IOException {
-        tooHigh = true;
         change.run();
         unwritten = true;
+        try {
+            writeOrDelete();
+            tooHigh = false;
+        } catch (IOException e) {
+            tooHigh = true;
+            throw e;
+        }
+    }
+
+    /// Needs no free space, since truncations and deletions are what frees it.
+    private void writeOrDelete() throws IOException {
         try {
             write();
         } catch (IOException e) {
@@ -103,7 +119,6 @@ final class CleanerCheckpoint {
             LOG.warn("The disk is full, so a restart may compact its logs again file={}", file);
             delete(storage, file);
         }
-        tooHigh = false;
     }
 
     private static void delete(LogStorage storage, Path file) throws IOException {

@@ -381,7 +381,7 @@ final class LogDirJournal {
         force();
     }
 
-    /// As [#removed], but written before the next note, since the disk is full.
+    /// As [#removed], but written before the next note, since space or descriptors are short.
     synchronized void removedLater(TopicPartition partition) throws IOException {
         logs.remove(partition);
         byte[] frame = frame(REMOVED, out -> JournalFrames.write(out, partition));

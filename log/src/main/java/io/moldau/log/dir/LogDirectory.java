@@ -272,6 +272,7 @@ final class LogDirectory implements LogJournal {
 
     @Override
     public void beforeFirstChange(PartitionLog log) throws IOException {
+        cleaned.beforeChange();
         writtenSinceSave = true;
         space.withRoom(() -> {
             openJournal().dirty(log.topicPartition(), log.topicId());
@@ -329,7 +330,7 @@ final class LogDirectory implements LogJournal {
         try {
             beforeDeletion(log);
         } catch (IOException e) {
-            if (!DiskException.isFull(e)) {
+            if (!isShortage(e)) {
                 throw e;
             }
             openJournal().removedLater(log.topicPartition());
@@ -473,6 +474,11 @@ final class LogDirectory implements LogJournal {
         }
         state = offline;
         return true;
+    }
+
+    /// Of space or descriptors, which says nothing against the disk.
+    private static boolean isShortage(IOException failure) {
+        return DiskException.isFull(failure) || failure instanceof OutOfDescriptorsException;
     }
 
     private RuntimeException unlessFull(String what, IOException cause) {

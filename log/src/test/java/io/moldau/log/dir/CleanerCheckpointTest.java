@@ -50,7 +50,7 @@ class CleanerCheckpointTest {
     private final MockTime time = new MockTime();
     private final SimulatedStorage disk = new SimulatedStorage(time, new Random(1));
 
-    /// The next write of this file gets no descriptor.
+    /// Writes of this file get no descriptor.
     private @Nullable Path refused;
 
     private LogDirs dirs;
@@ -68,6 +68,7 @@ class CleanerCheckpointTest {
     void aTruncationThatIsRepeatedWritesTheFile() throws IOException {
         refused = FIRST.resolve(CleanerCheckpoint.FILE_NAME);
         assertThatThrownBy(() -> log.truncateTo(5)).isInstanceOf(ApiException.class);
+        refused = null;
 
         log.truncateTo(5);
         filled(PARTITION, FIRST);
@@ -79,6 +80,7 @@ class CleanerCheckpointTest {
     void aDeletionThatIsRepeatedWritesTheFile() throws IOException {
         refused = FIRST.resolve(CleanerCheckpoint.FILE_NAME);
         assertThatThrownBy(() -> dirs.delete(NAME)).isInstanceOf(ApiException.class);
+        refused = null;
 
         dirs.delete(NAME);
         filled(CREATED_AGAIN, FIRST);
@@ -103,10 +105,24 @@ class CleanerCheckpointTest {
         FutureLog copy = preparedMove();
         refused = SECOND.resolve(CleanerCheckpoint.FILE_NAME);
         assertThatThrownBy(() -> dirs.moves().finish(copy)).isInstanceOf(ApiException.class);
+        refused = null;
         dirs.moves().cancel(NAME);
         dirs.delete(NAME);
 
         assertThat(filled(CREATED_AGAIN, SECOND).cleanedUpTo()).isEqualTo(-1);
+        assertThat(cleanedUpToAfterRestart(CREATED_AGAIN)).isEqualTo(-1);
+    }
+
+    @Test
+    void aMoveThatCannotWriteItsSourcesFileLeavesNoOffsetToTheNextLogThere() throws IOException {
+        FutureLog copy = preparedMove();
+        refused = FIRST.resolve(CleanerCheckpoint.FILE_NAME);
+        assertThat(dirs.moves().finish(copy)).isTrue();
+        refused = null;
+        dirs.delete(NAME);
+
+        assertThat(filled(CREATED_AGAIN, FIRST).logDir()).isEqualTo(FIRST);
+
         assertThat(cleanedUpToAfterRestart(CREATED_AGAIN)).isEqualTo(-1);
     }
 
@@ -176,7 +192,6 @@ class CleanerCheckpointTest {
         var storage = (LogStorage) Proxy.newProxyInstance(
                 LogStorage.class.getClassLoader(), new Class<?>[] {LogStorage.class}, (_, method, arguments) -> {
                     if (method.getName().equals("replace") && arguments[0].equals(refused)) {
-                        refused = null;
                         throw new OutOfDescriptorsException((Path) arguments[0], null);
                     }
                     try {
