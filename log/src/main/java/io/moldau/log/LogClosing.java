@@ -47,7 +47,7 @@ final class LogClosing {
         return close(home::failed);
     }
 
-    /// As [#close()] while the node runs on: a full disk fails only this call.
+    /// As [#close()], but a full disk fails only this call.
     @Nullable
     LogSummary closeUnlessFull() {
         return close(home::unlessFull);

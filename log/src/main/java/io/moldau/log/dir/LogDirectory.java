@@ -601,12 +601,17 @@ final class LogDirectory implements LogJournal {
             try {
                 closeCleanly(logs, brokerEpoch, inDoubt);
             } catch (IOException e) {
-                fail("The clean shutdown failed", e);
+                if (isShortage(e)) {
+                    // A failed directory would count as replaced, which is worse than a kill.
+                    LOG.warn("The shutdown is not marked clean path={} reason={}", path, e.getMessage());
+                } else {
+                    fail("The clean shutdown failed", e);
+                }
             } catch (StorageException e) {
                 LOG.error("Log directory could not be closed cleanly path={}", path, e);
             }
         }
-        abandon(isOnline() ? List.of() : logs);
+        abandon(logs);
     }
 
     /// Lets go of everything without writing a byte.
@@ -641,14 +646,16 @@ final class LogDirectory implements LogJournal {
                     // The marker speaks for every log, so none may be left unchecked.
                     log.open();
                 }
-                var summary = log.close();
+                var summary = log.closeUnlessFull();
                 if (summary != null) {
                     open.saved(log.topicPartition(), summary);
                     remembered.put(log.topicPartition(), summary);
                 }
             } catch (ApiException e) {
                 LOG.error(
-                        "A log is corrupt, so the shutdown is not marked clean partition={}", log.topicPartition(), e);
+                        "A log cannot be closed, so the shutdown is not marked clean partition={} reason={}",
+                        log.topicPartition(),
+                        e.getMessage());
                 allSound = false;
             }
         }

@@ -324,6 +324,9 @@ public final class LogDirs implements AutoCloseable {
                     earlier.logDir(),
                     later.logDir());
             logs.put(log.topicPartition(), later);
+            if (hasOnlyLeftAnEntry(earlier, later)) {
+                missingFolders.remove(new TopicIdPartition(earlier.topicId(), earlier.topicPartition()));
+            }
             if (isCoveredBy(earlier, later)) {
                 deleteFiles(earlier, 0);
             } else {
@@ -335,6 +338,20 @@ public final class LogDirs implements AutoCloseable {
                     "Cannot determine which of two log directories has a partition partition={}",
                     log.topicPartition(),
                     e);
+            return false;
+        }
+    }
+
+    /// A crash in a move can leave a journal entry without a folder. That is no loss if the other log has its records.
+    private boolean hasOnlyLeftAnEntry(PartitionLog earlier, PartitionLog later) {
+        var entry = directoryAt(earlier.logDir()).summary(earlier);
+        try {
+            return entry != null
+                    && !storage.exists(earlier.directory())
+                    && earlier.topicId().equals(later.topicId())
+                    && entry.opening().soundUpTo() <= later.logEndOffset();
+        } catch (StorageException | ApiException e) {
+            LOG.warn("The end of a moved log is unknown partition={}", later.topicPartition(), e);
             return false;
         }
     }
@@ -745,9 +762,12 @@ public final class LogDirs implements AutoCloseable {
         int heldByFuture = 0;
         long doomedBytes = 0;
         for (var log : logs.values()) {
+            if (!directoryAt(log.logDir()).isOnline()) {
+                continue;
+            }
             try {
                 log.deleteOldSegments(nowMs);
-            } catch (ApiException e) {
+            } catch (ApiException | StorageException e) {
                 LOG.warn("Retention skips a log partition={} reason={}", log.topicPartition(), e.getMessage());
             }
             heldByFuture += log.heldRetention() == null ? 0 : 1;

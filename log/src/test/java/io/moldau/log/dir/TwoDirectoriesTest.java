@@ -1,0 +1,145 @@
+package io.moldau.log.dir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.moldau.common.TopicIdPartition;
+import io.moldau.common.TopicPartition;
+import io.moldau.common.Uuid;
+import io.moldau.log.FutureLog;
+import io.moldau.log.LogConfig;
+import io.moldau.log.LogFixture;
+import io.moldau.log.LogMetrics;
+import io.moldau.log.PartitionLog;
+import io.moldau.log.append.AppendOrigin;
+import io.moldau.log.storage.SimulatedStorage;
+import io.moldau.log.storage.StorageException;
+import io.moldau.testing.MockTime;
+import io.moldau.testing.StagesFaults;
+import io.moldau.wire.record.BatchBuilder;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/// What happens in one log directory must not cost the replicas in another, or count as a loss where there is none.
+@StagesFaults
+class TwoDirectoriesTest {
+
+    private static final Path FIRST = Path.of("/first");
+    private static final Path SECOND = Path.of("/second");
+    private static final LogConfig CONFIG =
+            LogConfig.DEFAULTS.toBuilder().retentionMs(1_000).build();
+
+    private final MockTime time = new MockTime();
+    private final SimulatedStorage disk = new SimulatedStorage(time, new Random(1));
+    private LogDirs dirs;
+
+    TwoDirectoriesTest() throws IOException {
+        dirs = open();
+    }
+
+    @Test
+    void retentionContinuesBesideAnOfflineDirectory() {
+        List<PartitionLog> logs = IntStream.range(0, 10)
+                .mapToObj(number -> append(number, number % 2 == 0 ? FIRST : SECOND))
+                .toList();
+        logs.forEach(PartitionLog::roll);
+        disk.failForces(1);
+        assertThatThrownBy(logs.getFirst()::flush).isInstanceOf(StorageException.class);
+        disk.failForces(0);
+        time.advanceMillis(2_000);
+
+        dirs.runRetention(time.milliseconds());
+
+        assertThat(logs.stream().map(PartitionLog::logStartOffset))
+                .containsExactly(0L, 1L, 0L, 1L, 0L, 1L, 0L, 1L, 0L, 1L);
+    }
+
+    @Test
+    void aStopOnAFullDiskCountsAsAKillAtWorst() throws IOException {
+        int unclean = 0;
+        for (int free = 0; free < 1_500; free += 30) {
+            var machine = new TwoDirectoriesTest();
+            machine.dirs.runMarks().registered(5);
+            machine.append(0, FIRST);
+            machine.append(1, SECOND);
+            machine.disk.capacity(Integer.MAX_VALUE);
+            machine.disk.capacity(Integer.MAX_VALUE - machine.disk.usableBytes(FIRST) + free);
+
+            machine.dirs.close(5);
+
+            machine.disk.capacity(Long.MAX_VALUE);
+            LogDirs next = machine.open();
+            assertThat(next.runMarks().previous().sameFiles()).isTrue();
+            assertThat(next.logs()).hasSize(2).allMatch(log -> log.logEndOffset() == 1);
+            unclean += next.previousBrokerEpoch() == 5 ? 0 : 1;
+        }
+        assertThat(unclean).isBetween(1, 49);
+    }
+
+    @Test
+    void aKillInAMoveLeavesNoMissingFolder() throws IOException {
+        boolean killed = true;
+        for (int step = 1; killed; step++) {
+            var machine = new TwoDirectoriesTest();
+            FutureLog copy = machine.preparedMove(machine.append(0, FIRST));
+            machine.disk.crashAt(step);
+            Throwable failure = catchThrowable(() -> machine.dirs.moves().finish(copy));
+            killed = machine.disk.hasCrashed();
+            assertThat(failure == null || killed).as("%s", failure).isTrue();
+            machine.disk.killProcess();
+
+            LogDirs next = machine.open();
+
+            assertThat(next.missingFolders()).isEmpty();
+            assertThat(next.logs()).singleElement().matches(log -> log.logEndOffset() == 1);
+        }
+    }
+
+    @Test
+    void anOutdatedCopyDoesNotHideAMissingFolder() throws IOException {
+        PartitionLog log = append(0, FIRST);
+        Path source = log.directory();
+        byte[] outdated = disk.readAll(source.resolve("00000000000000000000.log"));
+        byte[] topicId = disk.readAll(source.resolve("partition.metadata"));
+        assertThat(dirs.moves().finish(preparedMove(log))).isTrue();
+        append(0, SECOND);
+        dirs.close();
+        disk.deleteTree(log.directory());
+        disk.createDirectories(source);
+        disk.replace(source.resolve("00000000000000000000.log"), outdated, true);
+        disk.replace(source.resolve("partition.metadata"), topicId, true);
+
+        assertThat(open().missingFolders()).hasSize(1);
+    }
+
+    private FutureLog preparedMove(PartitionLog log) {
+        FutureLog copy = Objects.requireNonNull(dirs.moves().begin(log, SECOND));
+        copy.step(1 << 20, ByteBuffer.allocate(1 << 12));
+        copy.prepare();
+        return copy;
+    }
+
+    private PartitionLog append(int number, Path directory) {
+        var partition = new TopicIdPartition(new Uuid(1, 2), new TopicPartition("topic", number));
+        dirs.prefer(partition.topicPartition(), directory);
+        PartitionLog log = dirs.getOrCreate(partition, CONFIG);
+        ByteBuffer batch = new BatchBuilder()
+                .producer(7, (short) 0, (int) log.logEndOffset())
+                .append(time.milliseconds(), new byte[1], new byte[1])
+                .build();
+        log.appendAsLeader(batch, LogFixture.EPOCH, AppendOrigin.CLIENT, time.milliseconds());
+        log.setHighWatermark(log.logEndOffset());
+        return log;
+    }
+
+    private LogDirs open() throws IOException {
+        return LogDirs.open(List.of(FIRST, SECOND), disk, time, LogDirsConfig.defaults(new Random(1)), LogMetrics.NONE);
+    }
+}
