@@ -18,10 +18,7 @@ import io.moldau.metadata.message.FetchSnapshotRequest;
 import io.moldau.metadata.message.FetchSnapshotResponse;
 import io.moldau.metadata.message.SnapshotId;
 import io.moldau.metadata.record.MetadataRecords;
-import java.io.BufferedInputStream;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -51,7 +48,7 @@ public final class MetadataFetcher implements AutoCloseable {
     private final Uuid directoryId;
     private final ControllerChannels channels;
     private final MetadataLoader loader;
-    private final Path scratchFile;
+    private final SnapshotDownload download;
     private final EventLoop loop;
     private final Time time;
     private final Supplier<MetadataPosition> seen;
@@ -125,7 +122,7 @@ public final class MetadataFetcher implements AutoCloseable {
         this.directoryId = directoryId;
         this.channels = channels;
         this.loader = loader;
-        this.scratchFile = scratchFile;
+        this.download = new SnapshotDownload(scratchFile);
         this.loop = loop;
         this.time = time;
         this.heardNanos = time.nanoseconds();
@@ -232,13 +229,13 @@ public final class MetadataFetcher implements AutoCloseable {
         } else {
             hazards.unserved(time.nanoseconds());
         }
-        backoffMs = MIN_BACKOFF_MS;
         heardNanos = time.nanoseconds();
         knownIndex = Math.max(knownIndex, response.getAppliedIndex());
         if (response.hasSnapshot()) {
             fetchSnapshot(channel, response.getSnapshot());
             return;
         }
+        backoffMs = MIN_BACKOFF_MS;
         if (catchUpTo < 0) {
             catchUpTo = response.getAppliedIndex();
         }
@@ -278,14 +275,10 @@ public final class MetadataFetcher implements AutoCloseable {
 
     private void fetchSnapshot(NodeToController channel, SnapshotId snapshot) {
         LOG.info("fetching a metadata snapshot: offset={} bytes={}", snapshot.getIndex(), snapshot.getSize());
-        try {
-            chunk(channel, snapshot, Files.newOutputStream(scratchFile), 0);
-        } catch (IOException e) {
-            retry(channel, "cannot write " + scratchFile + ": " + e.getMessage());
-        }
+        chunk(channel, snapshot, 0);
     }
 
-    private void chunk(NodeToController channel, SnapshotId snapshot, OutputStream out, long position) {
+    private void chunk(NodeToController channel, SnapshotId snapshot, long position) {
         FetchSnapshotRequest request = FetchSnapshotRequest.newBuilder()
                 .setClusterId(MetadataRecords.id(clusterId))
                 .setSnapshot(snapshot)
@@ -294,38 +287,38 @@ public final class MetadataFetcher implements AutoCloseable {
                 .build();
         channel.fetchSnapshot(request)
                 .whenComplete((response, failure) ->
-                        enqueue(() -> chunkFetched(channel, snapshot, out, position, response, failure)));
+                        enqueue(() -> chunkFetched(channel, snapshot, position, response, failure)));
     }
 
     private void chunkFetched(
             NodeToController channel,
             SnapshotId snapshot,
-            OutputStream out,
             long position,
             @Nullable FetchSnapshotResponse response,
             @Nullable Throwable failure) {
         try {
             if (failure != null || response == null || response.getErrorCode() != 0 || closed) {
-                out.close();
+                download.discard();
                 retry(
                         channel,
                         "the snapshot transfer was interrupted: "
                                 + (response == null ? String.valueOf(failure) : response.getErrorMessage()));
                 return;
             }
-            response.getData().writeTo(out);
+            download.add(response.getData(), position == 0);
             long next = position + response.getData().size();
             if (next < snapshot.getSize()) {
                 if (next == position) {
                     throw new IOException("the snapshot ends at " + next + " of " + snapshot.getSize() + " bytes");
                 }
-                chunk(channel, snapshot, out, next);
+                chunk(channel, snapshot, next);
                 return;
             }
-            out.close();
             load();
+            download.discard();
             fetch();
         } catch (IOException e) {
+            download.failed();
             if (e instanceof NewerFormatException newer && newer.what().equals(MoldauVersion.FEATURE)) {
                 // Every controller has that level, and will keep it.
                 throw new InvariantViolation("This node is too old for its cluster. " + e.getMessage());
@@ -335,7 +328,7 @@ public final class MetadataFetcher implements AutoCloseable {
     }
 
     private void load() throws IOException {
-        try (var in = new BufferedInputStream(Files.newInputStream(scratchFile), 1 << 16)) {
+        try (var in = download.open()) {
             ImageReader.Loaded loaded = ImageReader.read(in);
             loader.snapshot(loaded.image());
             if (!loaded.image().history().recovery().isNone()
@@ -344,8 +337,6 @@ public final class MetadataFetcher implements AutoCloseable {
             }
             lastTerm = loaded.term();
             nextIndex = loaded.index() + 1;
-        } finally {
-            Files.deleteIfExists(scratchFile);
         }
     }
 

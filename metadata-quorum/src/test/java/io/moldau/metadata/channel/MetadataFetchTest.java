@@ -482,6 +482,33 @@ class MetadataFetchTest {
     }
 
     @Test
+    void aSnapshotIsLoadedAlthoughItsFileCannotBeWritten() {
+        group = new SimulatedQuorum.Group(1, random, 1 << 20, 1);
+        bootstrap();
+        append(List.of(MetadataRecords.noOp()));
+        group.member(0).takeSnapshot();
+        group.purgeBefore(group.committedIndex() + 1);
+        ManualEventLoop loop = loop();
+        var follower = new Follower();
+        var fetcher = new MetadataFetcher(
+                5,
+                TestImages.CLUSTER,
+                ControllerChannels.only(new Channel(service(0))),
+                new MetadataLoader(loop, time, faults, List.of(follower)),
+                scratch.resolve("failed-disk").resolve("snapshot"),
+                loop,
+                time);
+        fetcher.start();
+        runAll();
+        assertThat(follower.image.sameContents(image())).isFalse();
+
+        time.advanceMillis(100);
+        runAll();
+
+        assertThat(follower.image.sameContents(image())).isTrue();
+    }
+
+    @Test
     void aPublisherThatComesLateIsToldEverythingAndOneThatThrowsStopsNobody() {
         bootstrap();
         ManualEventLoop loop = loop();
