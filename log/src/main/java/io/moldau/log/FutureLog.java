@@ -150,7 +150,9 @@ public final class FutureLog {
 
     /// How many offsets the copy is behind the log.
     public long offsetLag() {
-        return Math.max(0, log.view().logEndOffset() - endOffset);
+        // A log in doubt would be recovered by this thread, or may be refused.
+        long end = log.isInDoubt() ? log.lastKnownHighWatermark() : log.logEndOffset();
+        return Math.max(0, end - endOffset);
     }
 
     LogJournal journal() {

@@ -119,6 +119,21 @@ class TwoDirectoriesTest {
         assertThat(open().missingFolders()).hasSize(1);
     }
 
+    @Test
+    void theMoveOfARefusedLogStillHasALag() throws IOException {
+        PartitionLog log = append(0, FIRST);
+        dirs.moves().begin(log, SECOND);
+        dirs.checkpoint();
+        append(0, FIRST);
+        disk.killProcess();
+        disk.overwrite(log.directory().resolve("00000000000000000000.log"), new byte[5]);
+
+        FutureLog resumed = Objects.requireNonNull(open().moves().of(log.topicPartition()));
+
+        assertThat(resumed.log().refusal()).isNotNull();
+        assertThat(resumed.offsetLag()).isOne();
+    }
+
     private FutureLog preparedMove(PartitionLog log) {
         FutureLog copy = Objects.requireNonNull(dirs.moves().begin(log, SECOND));
         copy.step(1 << 20, ByteBuffer.allocate(1 << 12));
