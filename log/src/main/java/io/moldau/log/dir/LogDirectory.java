@@ -21,7 +21,6 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -558,24 +557,17 @@ final class LogDirectory implements LogJournal {
         if (!isOnline()) {
             return;
         }
-        var recoveryPoints = new HashMap<TopicPartition, Long>();
-        var logStarts = new HashMap<TopicPartition, Long>();
-        var highWatermarks = new HashMap<TopicPartition, Long>();
+        var checkpoints = new KafkaCheckpoints();
         for (var log : logs) {
-            if (log.isInDoubt() || !log.hasFiles()) {
-                continue;
-            }
-            var view = log.view();
-            recoveryPoints.put(log.topicPartition(), view.recoveryPoint());
-            highWatermarks.put(log.topicPartition(), log.highWatermark());
-            if (view.logStartOffset() > 0) {
-                logStarts.put(log.topicPartition(), view.logStartOffset());
+            if (log.isInDoubt()) {
+                checkpoints.add(log.topicPartition(), summary(log));
+            } else if (log.hasFiles()) {
+                var view = log.view();
+                checkpoints.add(log.topicPartition(), view.recoveryPoint(), view.logStartOffset(), log.highWatermark());
             }
         }
         try {
-            OffsetCheckpoint.write(storage, path.resolve(OffsetCheckpoint.RECOVERY_POINT), recoveryPoints);
-            OffsetCheckpoint.write(storage, path.resolve(OffsetCheckpoint.LOG_START), logStarts);
-            OffsetCheckpoint.write(storage, path.resolve(OffsetCheckpoint.HIGH_WATERMARK), highWatermarks);
+            checkpoints.write(storage, path);
         } catch (IOException e) {
             throw unlessFull("Writing the offset checkpoints failed", e);
         }
@@ -633,11 +625,12 @@ final class LogDirectory implements LogJournal {
             throws IOException {
         var open = openJournal();
         boolean allSound = true;
-        var remembered = new LinkedHashMap<TopicPartition, LogSummary>();
+        var checkpoints = new KafkaCheckpoints();
         for (var log : logs) {
             if (inDoubt.test(log.topicPartition())) {
                 LOG.warn("Shutting down before a log was recovered partition={}", log.topicPartition());
                 allSound = false;
+                checkpoints.add(log.topicPartition(), summary(log));
                 log.abandon();
                 continue;
             }
@@ -649,7 +642,7 @@ final class LogDirectory implements LogJournal {
                 var summary = log.closeUnlessFull();
                 if (summary != null) {
                     open.saved(log.topicPartition(), summary);
-                    remembered.put(log.topicPartition(), summary);
+                    checkpoints.add(log.topicPartition(), summary);
                 }
             } catch (ApiException e) {
                 LOG.error(
@@ -657,31 +650,16 @@ final class LogDirectory implements LogJournal {
                         log.topicPartition(),
                         e.getMessage());
                 allSound = false;
+                checkpoints.add(log.topicPartition(), summary(log));
             }
         }
-        writeOffsetCheckpointsOf(remembered);
+        checkpoints.write(storage, path);
         if (allSound) {
             CleanShutdownMarker.write(storage, path, brokerEpoch);
             open.close(storage.lastModifiedMs(path.resolve(CleanShutdownMarker.FILE_NAME)));
         } else {
             open.settle();
         }
-    }
-
-    private void writeOffsetCheckpointsOf(Map<TopicPartition, LogSummary> summaries) throws IOException {
-        var recoveryPoints = new HashMap<TopicPartition, Long>();
-        var logStarts = new HashMap<TopicPartition, Long>();
-        var highWatermarks = new HashMap<TopicPartition, Long>();
-        summaries.forEach((partition, summary) -> {
-            recoveryPoints.put(partition, summary.recoveryPoint());
-            highWatermarks.put(partition, summary.highWatermark());
-            if (summary.opening().logStartOffset() > 0) {
-                logStarts.put(partition, summary.opening().logStartOffset());
-            }
-        });
-        OffsetCheckpoint.write(storage, path.resolve(OffsetCheckpoint.RECOVERY_POINT), recoveryPoints);
-        OffsetCheckpoint.write(storage, path.resolve(OffsetCheckpoint.LOG_START), logStarts);
-        OffsetCheckpoint.write(storage, path.resolve(OffsetCheckpoint.HIGH_WATERMARK), highWatermarks);
     }
 
     /// The name a partition's directory gets before it is deleted; never longer than a file name may be.

@@ -5,7 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.moldau.log.LogFixture;
+import io.moldau.log.LogMetrics;
 import io.moldau.log.PartitionLog;
+import io.moldau.log.dir.LogDirs;
+import io.moldau.log.dir.LogDirsConfig;
+import io.moldau.log.dir.RecoveryRunner;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.MockTime;
@@ -14,33 +18,46 @@ import io.moldau.wire.record.BatchBuilder;
 import io.moldau.wire.record.Record;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Adoption accepts a gap between segments as Kafka's. A power loss must neither add one nor make it count as a loss.
+/// The first start on Kafka's logs ends early. It must lose nothing, and leave no gap that passes for Kafka's.
 @StagesFaults
-class AdoptedLogPowerLossTest {
+class InterruptedAdoptionTest {
 
     private static final Path DIRECTORY = Path.of("/data");
     private static final Path FOLDER = DIRECTORY.resolve("topic-0");
 
+    private static final RecoveryRunner NEVER = new RecoveryRunner() {
+        @Override
+        public void start(BooleanSupplier step) {}
+
+        @Override
+        public void await() {}
+    };
+
     private final MockTime time = new MockTime();
 
     @Test
-    void beforeTheFirstCheckpoint() throws IOException {
+    void aPowerLossBeforeTheFirstCheckpointLeavesNoGap() throws IOException {
         SimulatedStorage disk = kafkaDirectory();
 
         assertNoGapAfterLosingTheEndOfASegment(disk, new LogFixture(disk, DIRECTORY, time));
     }
 
     @Test
-    void afterAStartThatCouldNotFlushTheLog() throws IOException {
+    void aPowerLossAfterAFailedFirstFlushLeavesNoGap() throws IOException {
         var opened = new AtomicInteger();
         var _ = new LogFixture(refusing(kafkaDirectory(), () -> opened.incrementAndGet() < 0), DIRECTORY, time);
         SimulatedStorage disk = kafkaDirectory();
@@ -86,6 +103,31 @@ class AdoptedLogPowerLossTest {
             PartitionLog log = new LogFixture(disk, DIRECTORY, time).log();
 
             assertThat(LogFixture.records(log).stream().map(Record::offset)).containsExactly(0L, 5L);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLogThatWasNotRecoveredYetStaysInKafkasCheckpoints(boolean stop) throws IOException {
+        SimulatedStorage disk = kafkaDirectory();
+        List<Path> files = Stream.of("log-start", "recovery-point", "replication")
+                .map(name -> DIRECTORY.resolve(name + "-offset-checkpoint"))
+                .toList();
+        byte[] content = "0\n1\ntopic 0 1\n".getBytes(StandardCharsets.UTF_8);
+        for (Path file : files) {
+            disk.replace(file, content, true);
+        }
+        var config = LogDirsConfig.defaults(new Random(1));
+        var dirs = LogDirs.openAtOnce(List.of(DIRECTORY), Map.of(), disk, time, config, LogMetrics.NONE, NEVER);
+
+        if (stop) {
+            dirs.close();
+        } else {
+            dirs.checkpoint();
+        }
+
+        for (Path file : files) {
+            assertThat(disk.readAll(file)).isEqualTo(content);
         }
     }
 
