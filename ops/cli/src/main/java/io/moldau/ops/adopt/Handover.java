@@ -4,6 +4,7 @@ import io.moldau.broker.lifecycle.AdoptionMark;
 import io.moldau.broker.lifecycle.PositionFile;
 import io.moldau.common.disk.FileFormat;
 import io.moldau.log.producer.ProducerSnapshot;
+import io.moldau.log.recovery.CleanShutdownMarker;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.space.DirectorySpace;
 import io.moldau.log.storage.LogStorage;
@@ -94,12 +95,27 @@ public final class Handover {
 
     /// Returns the directories to Kafka. Call only if [#mayUndo].
     public void undo() throws IOException {
+        for (Path directory : node.directories()) {
+            requestRecoveryOfMoves(directory);
+        }
         if (storage.isDirectory(node.retiredLog())) {
             storage.delete(node.kraftLog());
             storage.rename(node.retiredLog(), node.kraftLog());
             storage.syncDirectory(node.metadataLogDir());
         }
         removeOwnFiles();
+    }
+
+    /// Moldau's clean stop has not recovered the copy of an unfinished move. Kafka would trust that copy's time index,
+    /// and its retention would delete records.
+    private void requestRecoveryOfMoves(Path directory) throws IOException {
+        Path marker = directory.resolve(CleanShutdownMarker.FILE_NAME);
+        if (storage.exists(marker)
+                && CleanShutdownMarker.isOwn(storage, directory)
+                && storage.list(directory).stream().anyMatch(name -> name.endsWith("-future"))) {
+            storage.delete(marker);
+            storage.syncDirectory(directory);
+        }
     }
 
     /// The marks go last: without them a directory that still has other files of ours would pass as Moldau's.

@@ -11,6 +11,7 @@ import io.moldau.broker.lifecycle.KafkaTakeover;
 import io.moldau.common.Uuid;
 import io.moldau.log.producer.ProducerSnapshot;
 import io.moldau.log.producer.ProducerStates;
+import io.moldau.log.recovery.CleanShutdownMarker;
 import io.moldau.log.recovery.PartitionMetadataFile;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.NioLogStorage;
@@ -300,6 +301,22 @@ class AdoptCommandTest {
 
             assertThat(snapshot).hasBinaryContent(ProducerSnapshot.withoutOwner(new ProducerStates()));
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void afterAnUndoKafkaRecoversTheCopyOfAnUnfinishedMove(boolean moving) throws IOException {
+        adopt();
+        startMoldau();
+        if (moving) {
+            Files.createDirectory(kafka.data.resolve("orders-0." + "0".repeat(32) + "-future"));
+        }
+        CleanShutdownMarker.write(storage, kafka.data, -1);
+
+        assertThat(findings("--undo")).isEmpty();
+
+        assertThat(Files.exists(kafka.data.resolve(CleanShutdownMarker.FILE_NAME)))
+                .isEqualTo(!moving);
     }
 
     @Test
