@@ -338,11 +338,11 @@ final class LogDirJournal {
         for (var entry : offsets.entrySet()) {
             var log = logs.get(entry.getKey());
             if (log != null && log.cleanedUpTo != entry.getValue()) {
-                log.cleanedUpTo = entry.getValue();
                 append(frame(CLEANED, out -> {
                     JournalFrames.write(out, entry.getKey());
                     out.writeLong(entry.getValue());
                 }));
+                log.cleanedUpTo = entry.getValue();
             }
         }
     }

@@ -218,7 +218,8 @@ public final class LogScrubber {
     /// The source may still have values that later records here have replaced. The next compaction must read those
     /// keys again, or it would drop a tombstone and keep its value. The repair of an index may fetch records too.
     private static void compactAgainFrom(PartitionLog log, SegmentSet seen, Damage damage) {
-        if (log.cleanedUpTo() > damage.segment()) {
+        // Also if they are equal: an earlier attempt may have lowered it and failed to write that.
+        if (log.cleanedUpTo() >= damage.segment()) {
             log.cleaned(seen, damage.segment());
         }
     }

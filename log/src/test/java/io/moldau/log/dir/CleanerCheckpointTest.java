@@ -16,12 +16,14 @@ import io.moldau.log.PartitionLog;
 import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.clean.CleanerConfig;
 import io.moldau.log.clean.CleaningPace;
+import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.OutOfDescriptorsException;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.MockTime;
 import io.moldau.testing.StagesFaults;
 import io.moldau.wire.record.BatchBuilder;
+import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -146,6 +148,31 @@ class CleanerCheckpointTest {
                     .hasSize(10);
         }
         assertThat(failures).isBetween(2, 140);
+    }
+
+    @Test
+    void aRepairThatIsRepeatedOnAFullDiskLowersTheOffset() throws IOException {
+        for (int free = 0; free < 1_000; free += 20) {
+            new CleanerCheckpointTest().repairWith(free);
+        }
+    }
+
+    private void repairWith(int freeBytes) throws IOException {
+        Path segment = SegmentFiles.path(log.directory(), 0, SegmentFiles.LOG);
+        ByteBuffer intact = ByteBuffer.wrap(disk.readAll(segment));
+        intact.limit(RecordBatch.at(intact).sizeInBytes());
+        disk.flipTwoBits(segment, RecordBatch.HEADER_SIZE);
+        dirs.scrubber().scrubNext(CleaningPace.UNBOUNDED, 1);
+        assertThat(log.damages()).hasSize(1);
+        Runnable repair = () -> dirs.scrubber().mendNext((_, _, _) -> intact.duplicate(), CleaningPace.UNBOUNDED);
+        failuresWith(freeBytes, repair);
+        time.advanceMillis(60_000);
+
+        repair.run();
+
+        assertThat(log.damages()).isEmpty();
+        disk.killProcess();
+        assertThat(open().getOrCreate(PARTITION, COMPACTED).cleanedUpTo()).isZero();
     }
 
     private int failuresWith(int freeBytes, Runnable step) {
