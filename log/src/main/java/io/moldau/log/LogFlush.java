@@ -212,7 +212,7 @@ final class LogFlush {
     }
 
     /// Fsyncs one segment's records and its name. Waits for the disk under the log's lock.
-    void forceRecords(LogSegment segment, Path directory) throws IOException {
+    void fsyncRecords(LogSegment segment, Path directory) throws IOException {
         forces.run(() -> {
             segment.file().force();
             environment.storage().syncDirectory(directory);

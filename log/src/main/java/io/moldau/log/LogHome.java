@@ -293,7 +293,7 @@ final class LogHome {
     /// The segment is about to get a successor.
     void beforeRoll(LogSegment segment) throws IOException {
         if (place.journal().beforeRoll(log)) {
-            flush.forceRecords(segment, directory());
+            flush.fsyncRecords(segment, directory());
         }
     }
 

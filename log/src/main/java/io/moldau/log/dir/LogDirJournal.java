@@ -107,7 +107,8 @@ final class LogDirJournal {
     /// @return null if there is nothing to be believed
     static @Nullable LogDirJournal read(LogStorage storage, Path logDir, long markerMs) throws IOException {
         var journals = journalsIn(storage, logDir);
-        boolean hasCheckpoint = storage.exists(logDir.resolve(CHECKPOINT));
+        // By its name, because an I/O error makes a file seem not to exist.
+        boolean hasCheckpoint = storage.list(logDir).contains(CHECKPOINT);
         var replay = new JournalReplay(storage.bootId(), directoryId(storage, logDir));
         boolean damaged = false;
         if (hasCheckpoint) {
@@ -350,10 +351,10 @@ final class LogDirJournal {
     /// Written with the next other note or [#settle()]. Until then a crash only leaves the log in doubt.
     synchronized void saved(TopicPartition partition, LogSummary summary) throws IOException {
         if (summary.view() != null) {
-            var log = logs.computeIfAbsent(partition, p -> new RememberedLog(summary.topicId()));
             if (deferred.size() >= DEFERRED_BYTES) {
                 writeDeferred();
             }
+            var log = logs.computeIfAbsent(partition, p -> new RememberedLog(summary.topicId()));
             boolean wasForeign = log.foreign;
             log.saved(summary);
             deferred.write(frame(STATE, out -> writeState(out, partition, log)));
