@@ -40,7 +40,7 @@ public interface LogJournal {
     void beforeDeletion(PartitionLog log) throws IOException;
 
     /// As [#beforeDeletion], for a log that is elsewhere already. Without space or a descriptor, it is durable
-    /// with the next note.
+    /// before the next change of any log.
     default void forget(PartitionLog log) throws IOException {
         beforeDeletion(log);
     }

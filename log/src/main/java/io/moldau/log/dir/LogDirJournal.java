@@ -81,6 +81,8 @@ final class LogDirJournal {
     private volatile long forcedNotes;
     // The last note by which a log stopped being foreign.
     private volatile long adoptionNote;
+    // The last note of removedLater.
+    private volatile long removalNote;
 
     private LogDirJournal(
             LogStorage storage,
@@ -388,6 +390,12 @@ final class LogDirJournal {
         byte[] frame = frame(REMOVED, out -> JournalFrames.write(out, partition));
         deferred.write(frame);
         deferred.write(frame);
+        removalNote = notes + 1;
+    }
+
+    /// Makes [#removedLater] durable once it is written. A start would take a new log of that name for the old one.
+    void syncRemovals() throws IOException {
+        settle(removalNote);
     }
 
     /// Records a log under a second name, before its folder gets that name. Durable on return.

@@ -275,6 +275,7 @@ final class LogDirectory implements LogJournal {
         writtenSinceSave = true;
         space.withRoom(() -> {
             openJournal().dirty(log.topicPartition(), log.topicId());
+            openJournal().syncRemovals();
             return log;
         });
     }
