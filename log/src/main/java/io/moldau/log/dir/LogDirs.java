@@ -282,17 +282,32 @@ public final class LogDirs implements AutoCloseable {
                 LogDirectory.deleteAtMs(path, environment.time().milliseconds())));
     }
 
-    /// A directory that missed a run of the broker has the outdated log, whatever their order in the settings.
+    /// A directory that missed a run of the broker, or failed in it, has the outdated log, whatever their order in the
+    /// settings.
     private boolean keepsLastUsed(PartitionLog other, PartitionLog log) {
-        long otherEpoch = RunMarks.lastBrokerEpoch(storage, other.logDir());
-        long epoch = RunMarks.lastBrokerEpoch(storage, log.logDir());
-        if (epoch == otherEpoch || !storage.exists(other.directory()) || !storage.exists(log.directory())) {
+        int order = Long.compare(
+                RunMarks.lastBrokerEpoch(storage, log.logDir()), RunMarks.lastBrokerEpoch(storage, other.logDir()));
+        if (order == 0 && !mayHaveMoved(other, log)) {
+            order = Long.compare(
+                    RunMarks.failuresOutlived(storage, log.logDir()),
+                    RunMarks.failuresOutlived(storage, other.logDir()));
+        }
+        if (order == 0 || !storage.exists(other.directory()) || !storage.exists(log.directory())) {
             return false;
         }
-        var current = epoch > otherEpoch ? log : other;
+        var current = order > 0 ? log : other;
         logs.put(log.topicPartition(), current);
         setSecondAside(current, current == log ? other : log);
         return true;
+    }
+
+    private boolean mayHaveMoved(PartitionLog other, PartitionLog log) {
+        try {
+            return other.topicId().equals(log.topicId()) && moves.later(other, log) != null;
+        } catch (IOException e) {
+            LOG.warn("The moves of a log are unknown partition={}", log.topicPartition(), e);
+            return false;
+        }
     }
 
     /// Both may hold acknowledged records, as when a disk was missing for a while, so a person has to look.
@@ -327,11 +342,7 @@ public final class LogDirs implements AutoCloseable {
             if (hasOnlyLeftAnEntry(earlier, later)) {
                 missingFolders.remove(new TopicIdPartition(earlier.topicId(), earlier.topicPartition()));
             }
-            if (isCoveredBy(earlier, later)) {
-                deleteFiles(earlier, 0);
-            } else {
-                setFilesAside(earlier);
-            }
+            clearAfterMove(earlier, isCoveredBy(earlier, later));
             return true;
         } catch (IOException e) {
             LOG.error(
@@ -339,6 +350,23 @@ public final class LogDirs implements AutoCloseable {
                     log.topicPartition(),
                     e);
             return false;
+        }
+    }
+
+    /// A full or failing source must not keep the node from starting.
+    private void clearAfterMove(PartitionLog earlier, boolean covered) {
+        var source = directoryAt(earlier.logDir());
+        try {
+            source.forget(earlier);
+            if (covered) {
+                deleteFiles(earlier, 0);
+            } else {
+                setFilesAside(earlier);
+            }
+        } catch (IOException e) {
+            source.fail("Clearing '" + earlier.directory() + "' after a move failed", e);
+        } catch (StorageException e) {
+            LOG.warn("A moved log stays in its failed directory partition={}", earlier.topicPartition(), e);
         }
     }
 

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +28,10 @@ public final class RunMarks {
 
     /// No registration has this broker epoch.
     private static final long INVALIDATED = 0;
+
+    /// The write count rises by this much when a directory fails. Its ordinary steps are not fsynced, and prove no
+    /// order between directories after a power loss.
+    private static final long FAILURE_STEP = 1L << 40;
 
     private static final Logger LOG = LoggerFactory.getLogger(RunMarks.class);
 
@@ -49,6 +54,7 @@ public final class RunMarks {
     private final Previous previous;
     private long brokerEpoch = -1;
     private volatile long writeCount;
+    private final AtomicBoolean directoryFailed = new AtomicBoolean();
 
     /// @param directories opened, and so locked
     RunMarks(LogStorage storage, List<LogDirectory> directories) {
@@ -78,23 +84,26 @@ public final class RunMarks {
     public synchronized void registered(long epoch) {
         if (epoch != brokerEpoch) {
             brokerEpoch = epoch;
-            writeAll(true);
+            writeAll(1, true);
         }
     }
 
-    /// Counts up if a log was written to since the last call.
+    /// Counts up if a log was written to or a directory has failed since the last call.
     synchronized void advance() {
         boolean written = false;
         for (var directory : directories) {
             written |= directory.takeWritten();
         }
-        if (written && brokerEpoch >= 0) {
-            writeAll(false);
+        if (brokerEpoch >= 0 && directoryFailed.getAndSet(false)) {
+            writeAll(FAILURE_STEP, true);
+        } else if (written && brokerEpoch >= 0) {
+            writeAll(1, false);
         }
     }
 
     /// A disk that reported an error may have dropped writes, although the machine keeps running.
     void failed(Path directory) {
+        directoryFailed.set(true);
         try {
             storage.delete(directory.resolve(WITNESS));
         } catch (IOException e) {
@@ -102,8 +111,8 @@ public final class RunMarks {
         }
     }
 
-    private void writeAll(boolean sync) {
-        long next = writeCount + 1;
+    private void writeAll(long step, boolean sync) {
+        long next = writeCount + step;
         boolean everywhere = true;
         for (var directory : directories) {
             try {
@@ -117,6 +126,8 @@ public final class RunMarks {
         }
         if (everywhere) {
             writeCount = next;
+        } else if (step == FAILURE_STEP) {
+            directoryFailed.set(true);
         }
     }
 
@@ -168,6 +179,11 @@ public final class RunMarks {
     /// The broker epoch of the last process that used this directory, -1 if it is unknown.
     static long lastBrokerEpoch(LogStorage storage, Path directory) {
         return read(storage, directory).map(RunMark::brokerEpoch).orElse(-1L);
+    }
+
+    /// How many failures of other directories this one outlived in that process.
+    static long failuresOutlived(LogStorage storage, Path directory) {
+        return read(storage, directory).map(RunMark::writeCount).orElse(0L) / FAILURE_STEP;
     }
 
     static void checkVersion(LogStorage storage, Path directory) throws NewerFormatException {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.moldau.common.ApiException;
 import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
@@ -13,12 +14,14 @@ import io.moldau.log.LogFixture;
 import io.moldau.log.LogMetrics;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.append.AppendOrigin;
+import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.log.storage.StorageException;
 import io.moldau.testing.MockTime;
 import io.moldau.testing.StagesFaults;
 import io.moldau.wire.record.BatchBuilder;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -38,7 +41,8 @@ class TwoDirectoriesTest {
 
     private final MockTime time = new MockTime();
     private final SimulatedStorage disk = new SimulatedStorage(time, new Random(1));
-    private LogDirs dirs;
+    private final LogDirs dirs;
+    private Uuid topicId = new Uuid(1, 2);
 
     TwoDirectoriesTest() throws IOException {
         dirs = open();
@@ -69,8 +73,7 @@ class TwoDirectoriesTest {
             machine.dirs.runMarks().registered(5);
             machine.append(0, FIRST);
             machine.append(1, SECOND);
-            machine.disk.capacity(Integer.MAX_VALUE);
-            machine.disk.capacity(Integer.MAX_VALUE - machine.disk.usableBytes(FIRST) + free);
+            machine.leaveFree(free);
 
             machine.dirs.close(5);
 
@@ -120,6 +123,68 @@ class TwoDirectoriesTest {
     }
 
     @Test
+    void aDirectoryThatFailedDoesNotDisplaceATopicThatWasCreatedAgain() throws IOException {
+        dirs.runMarks().registered(5);
+        PartitionLog deleted = append(0, FIRST);
+        disk.failForces(1);
+        assertThatThrownBy(deleted::flush).isInstanceOf(StorageException.class);
+        disk.failForces(0);
+        dirs.runMaintenance(time.milliseconds());
+        dirs.delete(deleted.topicPartition());
+        topicId = new Uuid(3, 4);
+        append(0, SECOND).flush();
+        disk.killProcess();
+
+        assertThat(open().logs()).singleElement().returns(topicId, PartitionLog::topicId);
+    }
+
+    @Test
+    void aNameThatWasFreedOnAFullDiskStaysFreeInAPowerLoss() throws IOException {
+        for (int free = 0; free < 1_000; free += 20) {
+            var machine = new TwoDirectoriesTest();
+            TopicPartition name = machine.append(0, FIRST).topicPartition();
+            machine.dirs.flushAll();
+            machine.dirs.checkpoint();
+            machine.leaveFree(free);
+            Throwable refusal = catchThrowable(() -> machine.dirs.trash().add(name));
+            machine.disk.capacity(Long.MAX_VALUE);
+            assertThat(refusal == null || refusal instanceof ApiException).isTrue();
+            machine.topicId = new Uuid(3, 4);
+            machine.append(0, FIRST).flush();
+
+            machine.disk.cutPower(SimulatedStorage.Unforced.LOST);
+
+            PartitionLog log = machine.open().getOrCreate(new TopicIdPartition(machine.topicId, name), CONFIG);
+            assertThat(log.logEndOffset()).as("with %d free bytes", free).isOne();
+        }
+    }
+
+    @Test
+    void aStartAfterAKillInAMoveNeedsNoSpaceToClearItsSource() throws IOException {
+        assertThat(preparedMove(append(0, FIRST)).swap()).isNotNull();
+        disk.killProcess();
+        var storage = (LogStorage) Proxy.newProxyInstance(
+                LogStorage.class.getClassLoader(), new Class<?>[] {LogStorage.class}, (_, method, arguments) -> {
+                    // Both directories have written their own files by then.
+                    if (method.getName().equals("exists") && arguments[0].equals(SECOND.resolve("topic-0"))) {
+                        leaveFree(0);
+                    }
+                    return method.invoke(disk, arguments);
+                });
+
+        LogDirs next = open(storage);
+
+        assertThat(next.directories()).allMatch(LogDirState.Online.class::isInstance);
+        assertThat(next.logs()).singleElement().returns(SECOND, PartitionLog::logDir);
+        assertThat(disk.exists(FIRST.resolve("topic-0"))).isFalse();
+    }
+
+    private void leaveFree(int bytes) {
+        disk.capacity(Integer.MAX_VALUE);
+        disk.capacity(Integer.MAX_VALUE - disk.usableBytes(FIRST) + bytes);
+    }
+
+    @Test
     void theMoveOfARefusedLogStillHasALag() throws IOException {
         PartitionLog log = append(0, FIRST);
         dirs.moves().begin(log, SECOND);
@@ -142,7 +207,7 @@ class TwoDirectoriesTest {
     }
 
     private PartitionLog append(int number, Path directory) {
-        var partition = new TopicIdPartition(new Uuid(1, 2), new TopicPartition("topic", number));
+        var partition = new TopicIdPartition(topicId, new TopicPartition("topic", number));
         dirs.prefer(partition.topicPartition(), directory);
         PartitionLog log = dirs.getOrCreate(partition, CONFIG);
         ByteBuffer batch = new BatchBuilder()
@@ -155,6 +220,11 @@ class TwoDirectoriesTest {
     }
 
     private LogDirs open() throws IOException {
-        return LogDirs.open(List.of(FIRST, SECOND), disk, time, LogDirsConfig.defaults(new Random(1)), LogMetrics.NONE);
+        return open(disk);
+    }
+
+    private LogDirs open(LogStorage storage) throws IOException {
+        return LogDirs.open(
+                List.of(FIRST, SECOND), storage, time, LogDirsConfig.defaults(new Random(1)), LogMetrics.NONE);
     }
 }
