@@ -68,7 +68,9 @@ public final class RunMarks {
     /// must not run.
     public static void invalidate(LogStorage storage, Path directory) throws IOException {
         storage.delete(directory.resolve(CleanShutdownMarker.FILE_NAME));
-        storage.replace(directory.resolve(MARK), new RunMark(INVALIDATED, 0, "", "").toBytes(), true);
+        // The place of the write count keeps the epoch, which still orders this node's directories.
+        var mark = new RunMark(INVALIDATED, Math.max(0, lastBrokerEpoch(storage, directory)), "", "");
+        storage.replace(directory.resolve(MARK), mark.toBytes(), true);
     }
 
     public Previous previous() {
@@ -167,7 +169,7 @@ public final class RunMarks {
                 continue;
             }
             epoch = Math.min(epoch, mark.brokerEpoch());
-            count = Math.min(count, mark.writeCount());
+            count = Math.min(count, mark.brokerEpoch() == INVALIDATED ? 0 : mark.writeCount());
             sameBoot &= mark.bootId().equals(storage.bootId());
             sameFiles &= hasWitness(directory.path(), mark);
         }
@@ -178,7 +180,9 @@ public final class RunMarks {
 
     /// The broker epoch of the last process that used this directory, -1 if it is unknown.
     static long lastBrokerEpoch(LogStorage storage, Path directory) {
-        return read(storage, directory).map(RunMark::brokerEpoch).orElse(-1L);
+        return read(storage, directory)
+                .map(mark -> mark.brokerEpoch() == INVALIDATED ? mark.writeCount() : mark.brokerEpoch())
+                .orElse(-1L);
     }
 
     /// How many failures of other directories this one outlived in that process.
