@@ -172,7 +172,7 @@ final class LogHome {
         return place.journal().isBadSector(e);
     }
 
-    /// As [#unlessOutOfDescriptors], for a step that has changed nothing. A bad sector fails only that step, and its
+    /// As [#unlessFull], for a step that has changed nothing. A bad sector fails only that step, and its
     /// segment is repaired.
     RuntimeException readFailed(IOException e) {
         if (retired || renamedAway) {
@@ -187,7 +187,8 @@ final class LogHome {
                 return new ApiException(Errors.KAFKA_STORAGE_ERROR, String.valueOf(e.getMessage()), e);
             }
         }
-        return unlessOutOfDescriptors(e);
+        // A read writes an index that it has had to rebuild.
+        return unlessFull(e);
     }
 
     /// As [#readFailed], but the log is copied again. A repair would mix the leader's records with divergent ones.
@@ -196,7 +197,7 @@ final class LogHome {
             log.setOutdated(true);
             return new ApiException(Errors.KAFKA_STORAGE_ERROR, e.getMessage() + ". The log will be copied again", e);
         }
-        return unlessOutOfDescriptors(e);
+        return unlessFull(e);
     }
 
     boolean mayHaveGaps() {

@@ -2,7 +2,6 @@ package io.moldau.log;
 
 import io.moldau.log.scrub.ReadGuard;
 import io.moldau.log.space.SpaceLevel;
-import io.moldau.log.storage.DiskException;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -76,7 +75,7 @@ final class LogRetention {
                 // Its files went while they were looked at. The next round sees what is there then.
                 return 0;
             }
-            throw scanned || DiskException.isFull(e) ? home.unlessFull(e) : home.readFailed(e);
+            throw scanned ? home.unlessFull(e) : home.readFailed(e);
         }
     }
 

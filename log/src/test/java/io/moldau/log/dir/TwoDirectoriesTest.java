@@ -41,7 +41,7 @@ class TwoDirectoriesTest {
 
     private final MockTime time = new MockTime();
     private final SimulatedStorage disk = new SimulatedStorage(time, new Random(1));
-    private final LogDirs dirs;
+    private LogDirs dirs;
     private Uuid topicId = new Uuid(1, 2);
 
     TwoDirectoriesTest() throws IOException {
@@ -136,6 +136,41 @@ class TwoDirectoriesTest {
         disk.killProcess();
 
         assertThat(open().logs()).singleElement().returns(topicId, PartitionLog::topicId);
+    }
+
+    @Test
+    void aDirectoryThatMissedARunIsStillOutdatedAfterMetadataWasAccepted() throws IOException {
+        dirs.runMarks().registered(5);
+        append(0, FIRST);
+        dirs.close();
+        dirs = LogDirs.open(List.of(SECOND), disk, time, LogDirsConfig.defaults(new Random(1)), LogMetrics.NONE);
+        dirs.runMarks().registered(6);
+        append(0, SECOND);
+        dirs.close();
+
+        for (Path directory : List.of(FIRST, SECOND, SECOND)) {
+            RunMarks.invalidate(disk, directory);
+        }
+
+        assertThat(open().logs()).singleElement().returns(SECOND, PartitionLog::logDir);
+    }
+
+    @Test
+    void aReadThatRebuildsAnIndexOnAFullDiskFailsAlone() throws IOException {
+        append(0, FIRST).roll();
+        Path folder = append(0, FIRST).directory();
+        dirs.close();
+        disk.delete(folder.resolve("00000000000000000000.timeindex"));
+        dirs = open();
+        PartitionLog log = dirs.logs().iterator().next();
+        log.open();
+        leaveFree(0);
+
+        assertThatThrownBy(log::maxTimestamp).isInstanceOf(ApiException.class);
+
+        disk.capacity(Long.MAX_VALUE);
+        assertThat(LogFixture.records(log)).hasSize(2);
+        assertThat(log.maxTimestamp()).isNotNull();
     }
 
     @Test
