@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -215,6 +216,7 @@ public final class LogDirs implements AutoCloseable {
             throw new IOException("No log directory can be used: " + directories, failure);
         }
         dirs.runMarks = new RunMarks(storage, dirs.directories);
+        dirs.forgetEntriesOfRenamedLogs();
         dirs.trash.adopt();
         dirs.resumeMoves();
         dirs.recovery = dirs.beginRecovery(runner);
@@ -350,6 +352,28 @@ public final class LogDirs implements AutoCloseable {
                     log.topicPartition(),
                     e);
             return false;
+        }
+    }
+
+    /// A move off a full disk can leave an entry there while the log gets another name, in the trash or by an undelete.
+    private void forgetEntriesOfRenamedLogs() {
+        if (missingFolders.isEmpty()) {
+            return;
+        }
+        var withFolder = new HashMap<TopicPartition, PartitionLog>();
+        for (var log : logs.values()) {
+            if (!log.topicId().equals(Uuid.ZERO) && !lacksFolder(log)) {
+                withFolder.put(TrashNames.of(log.topicId(), log.topicPartition().partition()), log);
+            }
+        }
+        for (var missing : List.copyOf(missingFolders)) {
+            var entry = logs.get(missing.topicPartition());
+            var renamed = withFolder.get(TrashNames.of(missing.topicId(), missing.partition()));
+            if (entry != null && renamed != null && hasOnlyLeftAnEntry(entry, renamed)) {
+                missingFolders.remove(missing);
+                logs.remove(missing.topicPartition());
+                clearAfterMove(entry, true);
+            }
         }
     }
 

@@ -214,6 +214,25 @@ class TwoDirectoriesTest {
         assertThat(disk.exists(FIRST.resolve("topic-0"))).isFalse();
     }
 
+    @Test
+    void anEntryThatAMoveLeftDoesNotDisplaceTheLogInTheTrash() throws IOException {
+        PartitionLog log = append(0, FIRST);
+        dirs.checkpoint();
+        Path journal = FIRST.resolve(LogDirJournal.JOURNAL + 0);
+        byte[] beforeTheMove = disk.readAll(journal);
+        assertThat(dirs.moves().finish(preparedMove(log))).isTrue();
+        dirs.trash().add(log.topicPartition());
+        disk.killProcess();
+        // As on a full disk.
+        disk.overwrite(journal, beforeTheMove);
+
+        LogDirs next = open();
+
+        assertThat(next.missingFolders()).isEmpty();
+        assertThat(LogFixture.records(next.getOrCreate(new TopicIdPartition(topicId, log.topicPartition()), CONFIG)))
+                .hasSize(1);
+    }
+
     private void leaveFree(int bytes) {
         disk.capacity(Integer.MAX_VALUE);
         disk.capacity(Integer.MAX_VALUE - disk.usableBytes(FIRST) + bytes);
