@@ -643,11 +643,17 @@ class RatisClusterTest {
         assertThat(faults.faults()).isEmpty();
     }
 
-    private List<Path> transfersLeftOn(int id) throws IOException {
-        try (var files = Files.walk(directory(id))) {
-            return files.filter(file -> file.getFileName().toString().startsWith("snapshot-"))
-                    .toList();
-        }
+    private List<Path> transfersLeftOn(int id) {
+        return foldersAndFiles(directory(id).toFile())
+                .filter(file -> file.getFileName().toString().startsWith("snapshot-"))
+                .toList();
+    }
+
+    /// Unlike [Files#walk], it does not fail if a running voter deletes a file meanwhile.
+    private static Stream<Path> foldersAndFiles(File top) {
+        return Stream.concat(
+                Stream.of(top.toPath()),
+                Stream.ofNullable(top.listFiles()).flatMap(Stream::of).flatMap(RatisClusterTest::foldersAndFiles));
     }
 
     /// Looks at the folder of finished snapshots only: elsewhere files vanish while they are listed.
@@ -729,15 +735,14 @@ class RatisClusterTest {
 
     /// Every name that the next segment can have is one that cannot be opened, and that does not seem to be there.
     private void noNextSegment(int id) throws IOException {
-        try (var files = Files.walk(directory(id))) {
-            Path current = files.filter(file -> file.getFileName().toString().equals("current"))
-                    .findFirst()
-                    .orElseThrow();
-            for (int index = 1; index < 200; index++) {
-                Path segment = current.resolve("log_inprogress_" + index);
-                if (!Files.exists(segment)) {
-                    Files.createSymbolicLink(segment, root.resolve("nowhere/" + index));
-                }
+        Path current = foldersAndFiles(directory(id).toFile())
+                .filter(file -> file.getFileName().toString().equals("current"))
+                .findFirst()
+                .orElseThrow();
+        for (int index = 1; index < 200; index++) {
+            Path segment = current.resolve("log_inprogress_" + index);
+            if (!Files.exists(segment)) {
+                Files.createSymbolicLink(segment, root.resolve("nowhere/" + index));
             }
         }
     }
