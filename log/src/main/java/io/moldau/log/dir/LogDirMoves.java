@@ -6,7 +6,6 @@ import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
 import io.moldau.log.FutureLog;
 import io.moldau.log.LogEnvironment;
-import io.moldau.log.LogMoves;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.storage.LogStorage;
@@ -52,20 +51,6 @@ public final class LogDirMoves {
     }
 
     // ---- what a start finds
-
-    /// Which of two logs of one partition, in two directories, counts; the other one has to go.
-    /// Null if that cannot be said: somebody else put one there.
-    @Nullable
-    PartitionLog later(PartitionLog one, PartitionLog other) throws IOException {
-        long oneNumber = number(one);
-        long otherNumber = number(other);
-        return oneNumber == otherNumber ? null : oneNumber > otherNumber ? one : other;
-    }
-
-    /// -1 if the log's directory remembers a partition that is not there.
-    private long number(PartitionLog log) throws IOException {
-        return storage.exists(log.directory()) ? LogMoves.number(storage, log.directory()) : -1;
-    }
 
     /// Takes up the copies in a directory that an earlier run has not finished.
     ///

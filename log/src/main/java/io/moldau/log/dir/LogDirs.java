@@ -79,6 +79,7 @@ public final class LogDirs implements AutoCloseable {
     private RunMarks runMarks;
     private final Set<TopicIdPartition> missingFolders = new LinkedHashSet<>();
     private final LogDirMoves moves;
+    private final DuplicateLogs duplicates;
     private final StrayFolders strayFolders;
     private final CorruptLogs corruptLogs;
     private final LogTrash trash;
@@ -100,6 +101,7 @@ public final class LogDirs implements AutoCloseable {
         this.strayFolders = new StrayFolders(storage, environment.time());
         this.corruptLogs = new CorruptLogs(storage, config.random(), strayFolders, this::deleteLater);
         this.moves = new LogDirMoves(new Directories(), environment);
+        this.duplicates = new DuplicateLogs(storage, this::directoryAt);
         this.trash = new LogTrash(new Directories(), environment, UNCONFIGURED, logs);
         this.preferred = Collections.synchronizedMap(new LinkedHashMap<>() {
             @Override
@@ -253,8 +255,8 @@ public final class LogDirs implements AutoCloseable {
                     directory,
                     summary);
             var other = logs.putIfAbsent(partition, log);
-            if (other != null && !keepsLastUsed(other, log) && !keepsLater(other, log)) {
-                setSecondAside(other, log);
+            if (other != null) {
+                keepOne(other, log);
             }
         });
         for (var path : directory.takeLeftToDelete()) {
@@ -284,32 +286,24 @@ public final class LogDirs implements AutoCloseable {
                 LogDirectory.deleteAtMs(path, environment.time().milliseconds())));
     }
 
-    /// A directory that missed a run of the broker, or failed in it, has the outdated log, whatever their order in the
-    /// settings.
-    private boolean keepsLastUsed(PartitionLog other, PartitionLog log) {
-        int order = Long.compare(
-                RunMarks.lastBrokerEpoch(storage, log.logDir()), RunMarks.lastBrokerEpoch(storage, other.logDir()));
-        if (order == 0 && !mayHaveMoved(other, log)) {
-            order = Long.compare(
-                    RunMarks.failuresOutlived(storage, log.logDir()),
-                    RunMarks.failuresOutlived(storage, other.logDir()));
+    private void keepOne(PartitionLog first, PartitionLog second) {
+        var choice = duplicates.choose(first, second);
+        var current = choice.current();
+        var other = choice.other();
+        logs.put(current.topicPartition(), current);
+        if (!choice.moved()) {
+            setSecondAside(current, other);
+            return;
         }
-        if (order == 0 || !storage.exists(other.directory()) || !storage.exists(log.directory())) {
-            return false;
+        LOG.info(
+                "A partition has moved partition={} from={} to={}",
+                current.topicPartition(),
+                other.logDir(),
+                current.logDir());
+        if (duplicates.hasOnlyLeftAnEntry(other, current)) {
+            missingFolders.remove(new TopicIdPartition(other.topicId(), other.topicPartition()));
         }
-        var current = order > 0 ? log : other;
-        logs.put(log.topicPartition(), current);
-        setSecondAside(current, current == log ? other : log);
-        return true;
-    }
-
-    private boolean mayHaveMoved(PartitionLog other, PartitionLog log) {
-        try {
-            return other.topicId().equals(log.topicId()) && moves.later(other, log) != null;
-        } catch (IOException e) {
-            LOG.warn("The moves of a log are unknown partition={}", log.topicPartition(), e);
-            return false;
-        }
+        clearAfterMove(other, duplicates.isCoveredBy(other, current));
     }
 
     /// Both may hold acknowledged records, as when a disk was missing for a while, so a person has to look.
@@ -327,34 +321,6 @@ public final class LogDirs implements AutoCloseable {
         }
     }
 
-    /// Of a partition that has moved between the two, what it left behind goes.
-    private boolean keepsLater(PartitionLog other, PartitionLog log) {
-        try {
-            var later = moves.later(other, log);
-            if (later == null) {
-                return false;
-            }
-            var earlier = later == log ? other : log;
-            LOG.info(
-                    "A partition has moved partition={} from={} to={}",
-                    log.topicPartition(),
-                    earlier.logDir(),
-                    later.logDir());
-            logs.put(log.topicPartition(), later);
-            if (hasOnlyLeftAnEntry(earlier, later)) {
-                missingFolders.remove(new TopicIdPartition(earlier.topicId(), earlier.topicPartition()));
-            }
-            clearAfterMove(earlier, isCoveredBy(earlier, later));
-            return true;
-        } catch (IOException e) {
-            LOG.error(
-                    "Cannot determine which of two log directories has a partition partition={}",
-                    log.topicPartition(),
-                    e);
-            return false;
-        }
-    }
-
     /// A move off a full disk can leave an entry there while the log gets another name, in the trash or by an undelete.
     private void forgetEntriesOfRenamedLogs() {
         if (missingFolders.isEmpty()) {
@@ -369,7 +335,7 @@ public final class LogDirs implements AutoCloseable {
         for (var missing : List.copyOf(missingFolders)) {
             var entry = logs.get(missing.topicPartition());
             var renamed = withFolder.get(TrashNames.of(missing.topicId(), missing.partition()));
-            if (entry != null && renamed != null && hasOnlyLeftAnEntry(entry, renamed)) {
+            if (entry != null && renamed != null && duplicates.hasOnlyLeftAnEntry(entry, renamed)) {
                 missingFolders.remove(missing);
                 logs.remove(missing.topicPartition());
                 clearAfterMove(entry, true);
@@ -391,38 +357,6 @@ public final class LogDirs implements AutoCloseable {
             source.fail("Clearing '" + earlier.directory() + "' after a move failed", e);
         } catch (StorageException e) {
             LOG.warn("A moved log stays in its failed directory partition={}", earlier.topicPartition(), e);
-        }
-    }
-
-    /// A crash in a move can leave a journal entry without a folder. That is no loss if the other log has its records.
-    private boolean hasOnlyLeftAnEntry(PartitionLog earlier, PartitionLog later) {
-        var entry = directoryAt(earlier.logDir()).summary(earlier);
-        try {
-            return entry != null
-                    && !storage.exists(earlier.directory())
-                    && earlier.topicId().equals(later.topicId())
-                    && entry.opening().soundUpTo() <= later.logEndOffset();
-        } catch (StorageException | ApiException e) {
-            LOG.warn("The end of a moved log is unknown partition={}", later.topicPartition(), e);
-            return false;
-        }
-    }
-
-    /// The count of moves says which log is the later one only if nobody has attached an old disk since.
-    private boolean isCoveredBy(PartitionLog earlier, PartitionLog later) {
-        if (!storage.exists(earlier.directory())) {
-            return true;
-        }
-        try {
-            earlier.open();
-            later.open();
-            return earlier.topicId().equals(later.topicId())
-                    && earlier.logEndOffset() <= later.logEndOffset()
-                    && earlier.epochForOffset(earlier.logEndOffset() - 1)
-                            <= later.epochForOffset(later.logEndOffset() - 1);
-        } catch (StorageException | ApiException e) {
-            LOG.warn("Two logs of a partition cannot be compared partition={}", later.topicPartition(), e);
-            return false;
         }
     }
 
@@ -489,6 +423,7 @@ public final class LogDirs implements AutoCloseable {
     ///
     /// @throws StorageException if the directory it is in, or every directory, is offline
     public PartitionLog getOrCreate(TopicIdPartition partition, LogConfig logConfig) {
+        runMarks.recordFailures();
         trash.prepare(partition, logConfig);
         var existing = logs.get(partition.topicPartition());
         if (existing != null) {

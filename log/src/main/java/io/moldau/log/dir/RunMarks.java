@@ -10,7 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,17 +49,19 @@ public final class RunMarks {
     }
 
     private final LogStorage storage;
-    private final List<LogDirectory> directories;
+    private final List<Writer> writers;
     private final Previous previous;
-    private long brokerEpoch = -1;
+    private volatile long brokerEpoch = -1;
     private volatile long writeCount;
-    private final AtomicBoolean directoryFailed = new AtomicBoolean();
 
     /// @param directories opened, and so locked
     RunMarks(LogStorage storage, List<LogDirectory> directories) {
         this.storage = storage;
-        this.directories = List.copyOf(directories);
-        this.previous = readAll();
+        this.writers = directories.stream()
+                .filter(LogDirectory::isOnline)
+                .map(Writer::new)
+                .toList();
+        this.previous = readAll(directories);
     }
 
     /// Makes the next start report the directory as replaced, so that no controller counts its replicas as complete.
@@ -68,8 +69,10 @@ public final class RunMarks {
     /// must not run.
     public static void invalidate(LogStorage storage, Path directory) throws IOException {
         storage.delete(directory.resolve(CleanShutdownMarker.FILE_NAME));
-        // The place of the write count keeps the epoch, which still orders this node's directories.
-        var mark = new RunMark(INVALIDATED, Math.max(0, lastBrokerEpoch(storage, directory)), "", "");
+        // The place of the write count keeps the epoch and the failures, which still order this node's directories.
+        long order = failuresOutlived(storage, directory) * FAILURE_STEP
+                + Math.clamp(lastBrokerEpoch(storage, directory), 0, FAILURE_STEP - 1);
+        var mark = new RunMark(INVALIDATED, order, "", "");
         storage.replace(directory.resolve(MARK), mark.toBytes(), true);
     }
 
@@ -83,29 +86,47 @@ public final class RunMarks {
     }
 
     /// The broker has this registration from now on. Durable on return.
-    public synchronized void registered(long epoch) {
+    public void registered(long epoch) {
+        // Called for every change of metadata, which must not wait for a round that a hung disk holds up.
         if (epoch != brokerEpoch) {
-            brokerEpoch = epoch;
-            writeAll(1, true);
+            synchronized (this) {
+                brokerEpoch = epoch;
+                writeAll(true);
+            }
         }
     }
 
     /// Counts up if a log was written to or a directory has failed since the last call.
     synchronized void advance() {
         boolean written = false;
-        for (var directory : directories) {
-            written |= directory.takeWritten();
+        for (var writer : writers) {
+            written |= writer.directory.takeWritten();
         }
-        if (brokerEpoch >= 0 && directoryFailed.getAndSet(false)) {
-            writeAll(FAILURE_STEP, true);
-        } else if (written && brokerEpoch >= 0) {
-            writeAll(1, false);
+        if (brokerEpoch >= 0 && (written || writeCount < leastCount())) {
+            writeAll(false);
         }
+    }
+
+    /// Makes it durable that directories have failed, before another log takes the name of one that they hold. Does
+    /// not wait for a write to the failed directories.
+    void recordFailures() {
+        long least = leastCount();
+        if (brokerEpoch < 0 || writeCount >= least) {
+            return;
+        }
+        for (var writer : writers) {
+            if (writer.count < least) {
+                writer.write(least, false);
+            }
+        }
+    }
+
+    private long leastCount() {
+        return writers.stream().filter(writer -> !writer.directory.isOnline()).count() * FAILURE_STEP;
     }
 
     /// A disk that reported an error may have dropped writes, although the machine keeps running.
     void failed(Path directory) {
-        directoryFailed.set(true);
         try {
             storage.delete(directory.resolve(WITNESS));
         } catch (IOException e) {
@@ -113,33 +134,50 @@ public final class RunMarks {
         }
     }
 
-    private void writeAll(long step, boolean sync) {
-        long next = writeCount + step;
+    private void writeAll(boolean sync) {
+        long next = Math.max(writeCount + 1, leastCount());
         boolean everywhere = true;
-        for (var directory : directories) {
-            try {
-                if (directory.isOnline()) {
-                    write(directory.path(), next, sync);
-                }
-            } catch (IOException e) {
-                everywhere = false;
-                LOG.debug("The run mark was not written path={}", directory.path(), e);
-            }
+        for (var writer : writers) {
+            everywhere &= writer.write(next, sync);
         }
         if (everywhere) {
             writeCount = next;
-        } else if (step == FAILURE_STEP) {
-            directoryFailed.set(true);
         }
     }
 
-    private void write(Path directory, long count, boolean sync) throws IOException {
-        Path witness = directory.resolve(WITNESS);
-        overwrite(witness, "%019d\n".formatted(count).getBytes(StandardCharsets.UTF_8), false);
-        var mark = new RunMark(brokerEpoch, count, storage.bootId(), storage.stamp(witness));
-        overwrite(directory.resolve(MARK), mark.toBytes(), sync);
-        if (sync) {
-            storage.syncDirectory(directory);
+    /// Writes the mark of one directory, under a lock of its own.
+    private final class Writer {
+        private final LogDirectory directory;
+        private volatile long count;
+
+        Writer(LogDirectory directory) {
+            this.directory = directory;
+        }
+
+        /// @return false if the directory is online and its mark was not written
+        boolean write(long least, boolean sync) {
+            try {
+                if (directory.isOnline()) {
+                    writeFiles(least, sync);
+                }
+                return true;
+            } catch (IOException e) {
+                LOG.debug("The run mark was not written path={}", directory.path(), e);
+                return false;
+            }
+        }
+
+        private synchronized void writeFiles(long least, boolean sync) throws IOException {
+            long next = Math.max(count, least);
+            boolean durable = sync || next / FAILURE_STEP > count / FAILURE_STEP;
+            Path witness = directory.path().resolve(WITNESS);
+            overwrite(witness, "%019d\n".formatted(next).getBytes(StandardCharsets.UTF_8), false);
+            var mark = new RunMark(brokerEpoch, next, storage.bootId(), storage.stamp(witness));
+            overwrite(directory.path().resolve(MARK), mark.toBytes(), durable);
+            if (durable) {
+                storage.syncDirectory(directory.path());
+            }
+            count = next;
         }
     }
 
@@ -153,7 +191,7 @@ public final class RunMarks {
         }
     }
 
-    private Previous readAll() {
+    private Previous readAll(List<LogDirectory> directories) {
         long epoch = Long.MAX_VALUE;
         long count = Long.MAX_VALUE;
         boolean sameBoot = !storage.bootId().isEmpty();
@@ -181,7 +219,7 @@ public final class RunMarks {
     /// The broker epoch of the last process that used this directory, -1 if it is unknown.
     static long lastBrokerEpoch(LogStorage storage, Path directory) {
         return read(storage, directory)
-                .map(mark -> mark.brokerEpoch() == INVALIDATED ? mark.writeCount() : mark.brokerEpoch())
+                .map(mark -> mark.brokerEpoch() == INVALIDATED ? mark.writeCount() % FAILURE_STEP : mark.brokerEpoch())
                 .orElse(-1L);
     }
 

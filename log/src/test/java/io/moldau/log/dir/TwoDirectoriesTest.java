@@ -3,6 +3,7 @@ package io.moldau.log.dir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.moldau.common.ApiException;
 import io.moldau.common.TopicIdPartition;
@@ -24,11 +25,16 @@ import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// What happens in one log directory must not cost the replicas in another, or count as a loss where there is none.
 @StagesFaults
@@ -54,9 +60,7 @@ class TwoDirectoriesTest {
                 .mapToObj(number -> append(number, number % 2 == 0 ? FIRST : SECOND))
                 .toList();
         logs.forEach(PartitionLog::roll);
-        disk.failForces(1);
-        assertThatThrownBy(logs.getFirst()::flush).isInstanceOf(StorageException.class);
-        disk.failForces(0);
+        failDirectoryOf(logs.getFirst());
         time.advanceMillis(2_000);
 
         dirs.runRetention(time.milliseconds());
@@ -122,20 +126,90 @@ class TwoDirectoriesTest {
         assertThat(open().missingFolders()).hasSize(1);
     }
 
-    @Test
-    void aDirectoryThatFailedDoesNotDisplaceATopicThatWasCreatedAgain() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"true, false", "false, false", "true, true"})
+    void aDirectoryThatFailedDoesNotDisplaceATopicThatWasCreatedAgain(boolean maintenanceRan, boolean metadataAccepted)
+            throws IOException {
         dirs.runMarks().registered(5);
         PartitionLog deleted = append(0, FIRST);
-        disk.failForces(1);
-        assertThatThrownBy(deleted::flush).isInstanceOf(StorageException.class);
-        disk.failForces(0);
-        dirs.runMaintenance(time.milliseconds());
+        failDirectoryOf(deleted);
+        if (maintenanceRan) {
+            dirs.runMaintenance(time.milliseconds());
+        }
         dirs.delete(deleted.topicPartition());
         topicId = new Uuid(3, 4);
         append(0, SECOND).flush();
         disk.killProcess();
+        if (metadataAccepted) {
+            RunMarks.invalidate(disk, FIRST);
+            RunMarks.invalidate(disk, SECOND);
+        }
 
         assertThat(open().logs()).singleElement().returns(topicId, PartitionLog::topicId);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, /second, 2", "3, /first, 3"})
+    void aMovedLogOnAFailedDirectoryCountsOnlyIfItHasAllOfItsReplacement(int copied, Path current, long end)
+            throws IOException {
+        dirs.runMarks().registered(5);
+        assertThat(dirs.moves().finish(preparedMove(append(0, FIRST)))).isTrue();
+        PartitionLog moved = append(0, SECOND);
+        failDirectoryOf(moved);
+        dirs.delete(moved.topicPartition());
+        for (int i = 0; i < copied; i++) {
+            append(0, FIRST).flush();
+        }
+        dirs.runMaintenance(time.milliseconds());
+        disk.killProcess();
+
+        assertThat(open().logs())
+                .singleElement()
+                .returns(current, PartitionLog::logDir)
+                .returns(end, PartitionLog::logEndOffset);
+    }
+
+    @Test
+    void aHungWriteOfARunMarkDoesNotBlockChangesOfMetadata() throws Exception {
+        var armed = new AtomicBoolean();
+        var hung = new CountDownLatch(1);
+        var released = new CountDownLatch(1);
+        dirs.close();
+        dirs = open((LogStorage) Proxy.newProxyInstance(
+                LogStorage.class.getClassLoader(), new Class<?>[] {LogStorage.class}, (_, method, arguments) -> {
+                    if (armed.get()
+                            && method.getName().equals("open")
+                            && arguments[0].equals(FIRST.resolve(RunMarks.MARK))) {
+                        hung.countDown();
+                        released.await();
+                    }
+                    return method.invoke(disk, arguments);
+                }));
+        dirs.runMarks().registered(5);
+        append(0, FIRST);
+        armed.set(true);
+        Thread maintenance = Thread.ofPlatform().start(dirs.runMarks()::advance);
+        try {
+            hung.await();
+            dirs.directoryAt(FIRST).fail("Writing failed", new IOException("Input/output error"));
+
+            assertTimeoutPreemptively(Duration.ofMinutes(1), () -> {
+                dirs.runMarks().registered(5);
+                append(1, SECOND);
+            });
+
+            assertThat(RunMarks.failuresOutlived(disk, SECOND)).isOne();
+        } finally {
+            released.countDown();
+            maintenance.join();
+        }
+        assertThat(RunMarks.failuresOutlived(disk, SECOND)).isOne();
+    }
+
+    private void failDirectoryOf(PartitionLog log) {
+        disk.failForces(1);
+        assertThatThrownBy(log::flush).isInstanceOf(StorageException.class);
+        disk.failForces(0);
     }
 
     @Test

@@ -1,0 +1,116 @@
+package io.moldau.log.dir;
+
+import io.moldau.common.ApiException;
+import io.moldau.log.LogMoves;
+import io.moldau.log.PartitionLog;
+import io.moldau.log.storage.LogStorage;
+import io.moldau.log.storage.StorageException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Decides at a start which log is current if a partition is in two log directories. Renames and deletes nothing.
+final class DuplicateLogs {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DuplicateLogs.class);
+
+    /// @param moved whether `other` looks like the remains of a move to `current`
+    record Choice(PartitionLog current, PartitionLog other, boolean moved) {}
+
+    private final LogStorage storage;
+    private final Function<Path, LogDirectory> directoryAt;
+
+    DuplicateLogs(LogStorage storage, Function<Path, LogDirectory> directoryAt) {
+        this.storage = storage;
+        this.directoryAt = directoryAt;
+    }
+
+    /// Without any evidence, the first is current.
+    Choice choose(PartitionLog first, PartitionLog second) {
+        PartitionLog moved = movedLast(first, second);
+        PartitionLog current = hasFolder(first) && hasFolder(second) ? usedLast(first, second, moved) : null;
+        if (current != null) {
+            return new Choice(current, current == first ? second : first, false);
+        }
+        return moved == second ? new Choice(second, first, true) : new Choice(first, second, moved == first);
+    }
+
+    /// A directory that missed a run of the broker, or failed in it, has the outdated log.
+    ///
+    /// @return null if the count of moves is to decide
+    private @Nullable PartitionLog usedLast(PartitionLog first, PartitionLog second, @Nullable PartitionLog moved) {
+        PartitionLog ranLast = greater(first, second, log -> RunMarks.lastBrokerEpoch(storage, log.logDir()));
+        if (ranLast != null) {
+            return ranLast;
+        }
+        PartitionLog survivor = greater(first, second, log -> RunMarks.failuresOutlived(storage, log.logDir()));
+        if (survivor == null || moved == null || !first.topicId().equals(second.topicId())) {
+            return survivor;
+        }
+        // The survivor is the source of a move whose target then failed, or a new replica that replaced the target.
+        return moved == survivor || isCoveredBy(survivor, moved) ? null : survivor;
+    }
+
+    private static @Nullable PartitionLog greater(
+            PartitionLog first, PartitionLog second, ToLongFunction<PartitionLog> value) {
+        return greater(first, value.applyAsLong(first), second, value.applyAsLong(second));
+    }
+
+    private static @Nullable PartitionLog greater(
+            PartitionLog first, long ofFirst, PartitionLog second, long ofSecond) {
+        return ofFirst == ofSecond ? null : ofFirst > ofSecond ? first : second;
+    }
+
+    private @Nullable PartitionLog movedLast(PartitionLog first, PartitionLog second) {
+        try {
+            return greater(first, moves(first), second, moves(second));
+        } catch (IOException e) {
+            LOG.error("The moves of a log are unknown partition={}", first.topicPartition(), e);
+            return null;
+        }
+    }
+
+    private long moves(PartitionLog log) throws IOException {
+        return hasFolder(log) ? LogMoves.number(storage, log.directory()) : -1;
+    }
+
+    /// A crash in a move can leave a journal entry without a folder. That is no loss if the other log has its records.
+    boolean hasOnlyLeftAnEntry(PartitionLog earlier, PartitionLog later) {
+        var entry = directoryAt.apply(earlier.logDir()).summary(earlier);
+        try {
+            return entry != null
+                    && !hasFolder(earlier)
+                    && earlier.topicId().equals(later.topicId())
+                    && entry.opening().soundUpTo() <= later.logEndOffset();
+        } catch (StorageException | ApiException e) {
+            LOG.warn("The end of a moved log is unknown partition={}", later.topicPartition(), e);
+            return false;
+        }
+    }
+
+    /// The count of moves says which log is the later one only if nobody has attached an old disk since.
+    boolean isCoveredBy(PartitionLog earlier, PartitionLog later) {
+        if (!hasFolder(earlier)) {
+            return true;
+        }
+        try {
+            earlier.open();
+            later.open();
+            return earlier.topicId().equals(later.topicId())
+                    && earlier.logEndOffset() <= later.logEndOffset()
+                    && earlier.epochForOffset(earlier.logEndOffset() - 1)
+                            <= later.epochForOffset(later.logEndOffset() - 1);
+        } catch (StorageException | ApiException e) {
+            LOG.warn("Two logs of a partition cannot be compared partition={}", later.topicPartition(), e);
+            return false;
+        }
+    }
+
+    private boolean hasFolder(PartitionLog log) {
+        return storage.exists(log.directory());
+    }
+}
