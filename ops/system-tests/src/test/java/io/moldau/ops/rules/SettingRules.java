@@ -12,6 +12,8 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.junit.ArchTest;
 import io.moldau.common.config.ConfigKey;
 import io.moldau.testing.Checkout;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.HashSet;
@@ -24,6 +26,7 @@ import java.util.stream.Stream;
 
 /// A setting that `configuration.md` calls used has an effect: product code reads its key, and reads each component
 /// of the records that carry the values on. Part of [ModuleRulesTest], whose import of the classes it shares.
+@RunsIn(Part.CI)
 final class SettingRules {
 
     private static final Pattern USED = Pattern.compile("(?m)^\\| `([^`]+)` \\|.*\\| used \\|");
