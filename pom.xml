@@ -33,14 +33,18 @@
     <!-- Flags every JVM of ours runs with; the launcher passes the same ones. -->
     <moldau.jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Djava.util.concurrent.ForkJoinPool.common.parallelism=4</moldau.jvm.flags>
     <moldau.test.flags/>
-    <!-- Test classes that run side by side, each in a JVM of its own. More than the cores, because many mostly wait. -->
+    <!-- Test classes that run side by side, each in a JVM of its own, in the modules whose tests often wait. -->
     <moldau.test.forks>5</moldau.test.forks>
+    <!-- The same in the other modules, where each further JVM only loads and compiles the same classes again. -->
+    <moldau.test.forks.busy>3</moldau.test.forks.busy>
     <!-- Which tests run: a constant of io.moldau.testing.Part, in lower case with hyphens. Empty selects every part. -->
     <moldau.part>verify</moldau.part>
     <!-- Set to true, tests that kill and restart nodes do so for longer. -->
     <moldau.long>false</moldau.long>
     <!-- JVMs of tests live too briefly for the optimising compiler, and the verifier takes a third of their start. Long forms have both. -->
     <moldau.test.jit>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</moldau.test.jit>
+    <!-- Without the optimising compiler, deriving the key of a key store takes longer than most TLS tests. -->
+    <moldau.test.keys>-Dkeystore.pkcs12.keyPbeIterationCount=1 -Dkeystore.pkcs12.certPbeIterationCount=1 -Dkeystore.pkcs12.macIterationCount=1</moldau.test.keys>
     <!-- How many accesses the report of a leaked buffer shows. Each access then costs a stack trace. -->
     <moldau.test.leak.records>0</moldau.test.leak.records>
     <errorprone.java.flags/>
@@ -205,8 +209,8 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <forkCount>${moldau.test.forks}</forkCount>
-            <argLine>${moldau.jvm.flags} -XX:+UseSerialGC ${moldau.test.jit} -XX:ReservedCodeCacheSize=160m -Xmx1g -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=${moldau.test.leak.records} -Dio.netty.customResourceLeakDetector=io.moldau.testing.LeakRecorder -Djunit.jupiter.execution.timeout.default=${moldau.test.timeout} ${moldau.test.flags}</argLine>
+            <forkCount>${moldau.test.forks.busy}</forkCount>
+            <argLine>${moldau.jvm.flags} -XX:+UseSerialGC ${moldau.test.jit} ${moldau.test.keys} -XX:ReservedCodeCacheSize=160m -Xmx1g -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=${moldau.test.leak.records} -Dio.netty.customResourceLeakDetector=io.moldau.testing.LeakRecorder -Djunit.jupiter.execution.timeout.default=${moldau.test.timeout} ${moldau.test.flags}</argLine>
             <systemPropertyVariables><moldau.part>${moldau.part}</moldau.part></systemPropertyVariables>
             <forkedProcessTimeoutInSeconds>${moldau.fork.timeout.seconds}</forkedProcessTimeoutInSeconds>
             <!-- The simulator and the Ratis clusters take longest, and so must not start last. -->
@@ -218,7 +222,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${moldau.jvm.flags} -XX:+UseSerialGC ${moldau.test.jit} -XX:ReservedCodeCacheSize=160m -Xmx1g -Djunit.jupiter.execution.timeout.default=${moldau.test.timeout} ${moldau.test.flags}</argLine>
+            <argLine>${moldau.jvm.flags} -XX:+UseSerialGC ${moldau.test.jit} ${moldau.test.keys} -XX:ReservedCodeCacheSize=160m -Xmx1g -Djunit.jupiter.execution.timeout.default=${moldau.test.timeout} ${moldau.test.flags}</argLine>
             <systemPropertyVariables><moldau.part>${moldau.part}</moldau.part></systemPropertyVariables>
             <forkedProcessTimeoutInSeconds>${moldau.fork.timeout.seconds}</forkedProcessTimeoutInSeconds>
             <runOrder>alphabetical</runOrder>
@@ -330,6 +334,8 @@
         <moldau.test.jit>-XX:TieredStopAtLevel=4</moldau.test.jit>
         <moldau.part/>
         <moldau.test.forks>1</moldau.test.forks>
+        <moldau.test.forks.busy>1</moldau.test.forks.busy>
+        <moldau.test.keys/>
         <moldau.test.leak.records>4</moldau.test.leak.records>
         <moldau.test.timeout>3h</moldau.test.timeout>
         <moldau.fork.timeout.seconds>86400</moldau.fork.timeout.seconds>

@@ -42,6 +42,10 @@
   </dependencies>
   <build>
     <plugins>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration><forkCount>${moldau.test.forks}</forkCount></configuration>
+      </plugin>
       <!-- The records of __consumer_offsets, __transaction_state and __share_group_state, from our own schemas. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
