@@ -9,6 +9,7 @@ import io.moldau.common.Uuid;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.log.PartitionLog;
 import io.moldau.testing.Await;
+import io.moldau.testing.LiveFiles;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
 import io.moldau.wire.record.BatchBuilder;
@@ -228,7 +229,7 @@ class TieredStorageTest {
         alter(new ConfigResource(ConfigResource.Type.TOPIC, "orders"), "segment.bytes", "4000000");
         write(9);
         await("local deletion", () -> offset(OffsetSpec.earliestLocal()) > 70);
-        try (var files = Files.walk(store())) {
+        try (var files = LiveFiles.walk(store())) {
             Path piece = files.filter(it -> it.toFile().length() > 3_000_000)
                     .findAny()
                     .orElseThrow();

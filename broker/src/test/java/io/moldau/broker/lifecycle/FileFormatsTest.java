@@ -13,6 +13,7 @@ import io.moldau.common.disk.FileFormat;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.NioLogStorage;
 import io.moldau.testing.Await;
+import io.moldau.testing.LiveFiles;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -243,7 +244,7 @@ class FileFormatsTest {
     }
 
     private List<Path> files() throws IOException {
-        try (Stream<Path> all = Files.walk(data)) {
+        try (Stream<Path> all = LiveFiles.walk(data)) {
             return all.filter(Files::isRegularFile).toList();
         }
     }

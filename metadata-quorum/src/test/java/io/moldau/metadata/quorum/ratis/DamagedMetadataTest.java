@@ -22,6 +22,7 @@ import io.moldau.metadata.record.MetadataBatch;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.testing.Await;
+import io.moldau.testing.LiveFiles;
 import io.moldau.testing.Seeds;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -206,7 +207,7 @@ class DamagedMetadataTest {
 
     private Map<String, byte[]> read() throws IOException {
         var found = new TreeMap<String, byte[]>();
-        try (Stream<Path> all = Files.walk(directory)) {
+        try (Stream<Path> all = LiveFiles.walk(directory)) {
             for (Path file : all.filter(Files::isRegularFile).toList()) {
                 // The marks of the admission are empty, and go a moment after the first commit.
                 if (!file.endsWith("in_use.lock")
@@ -224,14 +225,14 @@ class DamagedMetadataTest {
     }
 
     private Path only(String name) throws IOException {
-        try (Stream<Path> all = Files.walk(directory)) {
+        try (Stream<Path> all = LiveFiles.walk(directory)) {
             return all.filter(file -> file.endsWith(name)).findFirst().orElseThrow();
         }
     }
 
     /// Puts all files back, but for one.
     private void restore(String name, byte @Nullable [] content) throws IOException {
-        try (Stream<Path> all = Files.walk(directory)) {
+        try (Stream<Path> all = LiveFiles.walk(directory)) {
             for (Path file : all.sorted(Comparator.reverseOrder()).toList()) {
                 if (Files.isRegularFile(file)
                         && !files.containsKey(directory.relativize(file).toString())) {

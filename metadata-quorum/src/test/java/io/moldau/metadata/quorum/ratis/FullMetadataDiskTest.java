@@ -16,6 +16,7 @@ import io.moldau.metadata.quorum.Voter;
 import io.moldau.metadata.quorum.transport.InMemoryRaftNetwork;
 import io.moldau.metadata.record.MetadataBatch;
 import io.moldau.testing.Await;
+import io.moldau.testing.LiveFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -139,7 +140,7 @@ class FullMetadataDiskTest {
     }
 
     private Path snapshots() throws IOException {
-        try (var files = Files.walk(directory.raftDirectory())) {
+        try (var files = LiveFiles.walk(directory.raftDirectory())) {
             return files.filter(file -> file.endsWith("sm")).findFirst().orElseThrow();
         }
     }

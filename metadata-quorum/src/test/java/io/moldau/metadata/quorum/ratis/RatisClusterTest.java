@@ -24,6 +24,7 @@ import io.moldau.metadata.record.MetadataBatch;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.testing.Await;
+import io.moldau.testing.LiveFiles;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
 import java.io.File;
@@ -643,17 +644,10 @@ class RatisClusterTest {
         assertThat(faults.faults()).isEmpty();
     }
 
-    private List<Path> transfersLeftOn(int id) {
-        return foldersAndFiles(directory(id).toFile())
+    private List<Path> transfersLeftOn(int id) throws IOException {
+        return LiveFiles.walk(directory(id))
                 .filter(file -> file.getFileName().toString().startsWith("snapshot-"))
                 .toList();
-    }
-
-    /// Unlike [Files#walk], it does not fail if a running voter deletes a file meanwhile.
-    private static Stream<Path> foldersAndFiles(File top) {
-        return Stream.concat(
-                Stream.of(top.toPath()),
-                Stream.ofNullable(top.listFiles()).flatMap(Stream::of).flatMap(RatisClusterTest::foldersAndFiles));
     }
 
     /// Looks at the folder of finished snapshots only: elsewhere files vanish while they are listed.
@@ -735,7 +729,7 @@ class RatisClusterTest {
 
     /// Every name that the next segment can have is one that cannot be opened, and that does not seem to be there.
     private void noNextSegment(int id) throws IOException {
-        Path current = foldersAndFiles(directory(id).toFile())
+        Path current = LiveFiles.walk(directory(id))
                 .filter(file -> file.getFileName().toString().equals("current"))
                 .findFirst()
                 .orElseThrow();
@@ -748,7 +742,7 @@ class RatisClusterTest {
     }
 
     private List<Path> missingSegments(int id) throws IOException {
-        try (var files = Files.walk(directory(id))) {
+        try (var files = LiveFiles.walk(directory(id))) {
             return files.filter(Files::isSymbolicLink).toList();
         }
     }

@@ -24,6 +24,7 @@ import io.moldau.metadata.record.MetadataBatch;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.testing.Await;
+import io.moldau.testing.LiveFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.lang.reflect.Field;
@@ -567,7 +568,7 @@ class RatisQuorumTest {
     }
 
     private static List<Path> segments(Path directory) throws IOException {
-        try (var files = Files.walk(directory)) {
+        try (var files = LiveFiles.walk(directory)) {
             return files.filter(path -> path.getFileName().toString().startsWith("log_"))
                     .sorted()
                     .toList();

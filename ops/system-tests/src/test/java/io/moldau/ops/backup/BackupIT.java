@@ -10,6 +10,7 @@ import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.node.Ran;
 import io.moldau.ops.node.ThreeNodes;
 import io.moldau.testing.Await;
+import io.moldau.testing.LiveFiles;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
 import java.io.IOException;
@@ -251,7 +252,7 @@ class BackupIT {
     /// The content of each replica's segment, in hexadecimal.
     private static List<String> segments(String cluster, TopicPartition partition) throws IOException {
         var contents = new ArrayList<String>();
-        try (Stream<Path> files = Files.walk(folder.resolve(cluster))) {
+        try (Stream<Path> files = LiveFiles.walk(folder.resolve(cluster))) {
             for (Path file : files.filter(it -> it.endsWith(partition + "/00000000000000000000.log"))
                     .toList()) {
                 contents.add(HexFormat.of().formatHex(Files.readAllBytes(file)));

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.ops.chaos.cluster.ClusterPlan;
 import io.moldau.ops.chaos.cluster.ClusterProcesses;
 import io.moldau.ops.chaos.cluster.Subject;
+import io.moldau.testing.LiveFiles;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -142,7 +142,7 @@ class MetadataScaleIT {
     }
 
     private static long newestSnapshot(ClusterProcesses cluster) throws IOException {
-        try (var files = Files.walk(cluster.node(101).plan().data())) {
+        try (var files = LiveFiles.walk(cluster.node(101).plan().data())) {
             return files.filter(file ->
                             file.getFileName().toString().matches("snapshot\\.\\d+_\\d+|\\d+-\\d+\\.checkpoint"))
                     .max(Comparator.comparing(file -> file.toFile().lastModified()))

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.api.data.RawClient;
 import io.moldau.common.Errors;
+import io.moldau.testing.LiveFiles;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
 import io.moldau.wire.message.ApiVersionsRequestData;
@@ -19,7 +20,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -197,7 +197,7 @@ class MemoryLimitsIT {
                 progress.step(Growth.SEGMENTS, client);
             }
             long segments;
-            try (var files = Files.walk(folder)) {
+            try (var files = LiveFiles.walk(folder)) {
                 segments = files.map(Path::toString)
                         .filter(name -> name.contains(Growth.ROLLING) && name.endsWith(".log"))
                         .count();
