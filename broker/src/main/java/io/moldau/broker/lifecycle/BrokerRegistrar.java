@@ -272,7 +272,14 @@ public final class BrokerRegistrar implements MetadataPublisher {
 
     private void heartbeat(Effect.Heartbeat heartbeat) {
         var request = BrokerHeartbeatRequest.newBuilder().setChallenge(challenge);
-        heartbeatParts.forEach(part -> part.accept(request));
+        for (var part : heartbeatParts) {
+            try {
+                part.accept(request);
+            } catch (RuntimeException e) {
+                // No further heartbeat would follow one that is not sent, and the controller would fence the broker.
+                LOG.error("heartbeat is sent with an incomplete report node={}", brokerId, e);
+            }
+        }
         controller
                 .heartbeat(request.setBrokerId(brokerId)
                         .setBrokerEpoch(heartbeat.brokerEpoch())
