@@ -144,15 +144,16 @@ final class LogTruncation {
             dropped.add(kept.removeLast());
         }
         int position = find(kept.getLast(), end, state.endOf(kept.size() - 1)).position();
-        kept.getLast().truncateAt(position, end, environment.scratch().get());
-        content.countTruncation();
-        flush.cut(end);
+        // From the end, so that a crash leaves a prefix. In an adopted log, a hole would pass for a compaction gap.
         for (var segment : dropped) {
             doomed.add(segment);
         }
         if (!dropped.isEmpty()) {
             home.sync();
         }
+        kept.getLast().truncateAt(position, end, environment.scratch().get());
+        content.countTruncation();
+        flush.cut(end);
         epochs.truncated(end);
         content.resetHighWatermark(Math.min(content.highWatermark(), end));
         producers.reload(kept, view, end, content.highWatermark());

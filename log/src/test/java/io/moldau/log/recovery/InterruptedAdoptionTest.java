@@ -16,8 +16,9 @@ import io.moldau.testing.MockTime;
 import io.moldau.testing.StagesFaults;
 import io.moldau.wire.record.BatchBuilder;
 import io.moldau.wire.record.Record;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -132,6 +133,36 @@ class InterruptedAdoptionTest {
     }
 
     /// Of a Kafka that was killed.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anInterruptedTruncationLeavesAPrefixOfAnAdoptedLog(boolean powerLoss) throws IOException {
+        boolean interrupted = true;
+        for (int step = 1; interrupted; step++) {
+            SimulatedStorage disk = kafkaDirectory();
+            writeSegment(disk, 0, 1);
+            writeSegment(disk, 2, 3);
+            writeSegment(disk, 10, 11);
+            var fixture = new LogFixture(disk, DIRECTORY, time);
+            fixture.log().flush();
+            fixture.dirs().checkpoint();
+            disk.crashAt(step);
+            Throwable failure = catchThrowable(() -> fixture.log().truncateTo(1));
+            interrupted = disk.hasCrashed();
+            assertThat(failure == null || interrupted).as("%s", failure).isTrue();
+            if (powerLoss) {
+                disk.cutPower(SimulatedStorage.Unforced.RANDOM);
+            } else {
+                disk.killProcess();
+            }
+
+            List<Record> records = LogFixture.records(new LogFixture(disk, DIRECTORY, time).log());
+
+            assertThat(List.of(0L, 1L, 2L, 3L, 10L, 11L))
+                    .as("after step %d", step)
+                    .startsWith(records.stream().map(Record::offset).toArray(Long[]::new));
+        }
+    }
+
     private SimulatedStorage kafkaDirectory() throws IOException {
         var disk = new SimulatedStorage(time, new Random(1));
         disk.createDirectories(FOLDER);
@@ -142,15 +173,18 @@ class InterruptedAdoptionTest {
         return disk;
     }
 
-    private void writeSegment(SimulatedStorage disk, long offset) throws IOException {
-        ByteBuffer batch = new BatchBuilder()
-                .baseOffset(offset)
-                .partitionLeaderEpoch(LogFixture.EPOCH)
-                .append(time.milliseconds(), new byte[1], new byte[1])
-                .build();
-        byte[] bytes = new byte[batch.remaining()];
-        batch.get(bytes);
-        disk.replace(SegmentFiles.path(FOLDER, offset, SegmentFiles.LOG), bytes, true);
+    /// With a batch of one record at each offset.
+    private void writeSegment(SimulatedStorage disk, long... offsets) throws IOException {
+        var bytes = new ByteArrayOutputStream();
+        for (long offset : offsets) {
+            Channels.newChannel(bytes)
+                    .write(new BatchBuilder()
+                            .baseOffset(offset)
+                            .partitionLeaderEpoch(LogFixture.EPOCH)
+                            .append(time.milliseconds(), new byte[1], new byte[1])
+                            .build());
+        }
+        disk.replace(SegmentFiles.path(FOLDER, offsets[0], SegmentFiles.LOG), bytes.toByteArray(), true);
     }
 
     /// Of all that was not fsynced, only the newest segment reaches the disk.
