@@ -18,8 +18,15 @@ final class DuplicateLogs {
 
     private static final Logger LOG = LoggerFactory.getLogger(DuplicateLogs.class);
 
-    /// @param moved whether `other` looks like the remains of a move to `current`
-    record Choice(PartitionLog current, PartitionLog other, boolean moved) {}
+    enum Evidence {
+        /// The directory of the other log missed a run of the broker, or failed in it.
+        RUN_MARKS,
+        /// The other log looks like the remains of a move.
+        MOVES,
+        NONE
+    }
+
+    record Choice(PartitionLog current, PartitionLog other, Evidence evidence) {}
 
     private final LogStorage storage;
     private final Function<Path, LogDirectory> directoryAt;
@@ -34,9 +41,11 @@ final class DuplicateLogs {
         PartitionLog moved = movedLast(first, second);
         PartitionLog current = hasFolder(first) && hasFolder(second) ? usedLast(first, second, moved) : null;
         if (current != null) {
-            return new Choice(current, current == first ? second : first, false);
+            return new Choice(current, current == first ? second : first, Evidence.RUN_MARKS);
         }
-        return moved == second ? new Choice(second, first, true) : new Choice(first, second, moved == first);
+        return moved == null
+                ? new Choice(first, second, Evidence.NONE)
+                : new Choice(moved, moved == first ? second : first, Evidence.MOVES);
     }
 
     /// A directory that missed a run of the broker, or failed in it, has the outdated log.
@@ -110,7 +119,7 @@ final class DuplicateLogs {
         }
     }
 
-    private boolean hasFolder(PartitionLog log) {
+    boolean hasFolder(PartitionLog log) {
         return storage.exists(log.directory());
     }
 }

@@ -26,7 +26,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -79,7 +78,6 @@ public final class LogDirs implements AutoCloseable {
     private RunMarks runMarks;
     private final Set<TopicIdPartition> missingFolders = new LinkedHashSet<>();
     private final LogDirMoves moves;
-    private final DuplicateLogs duplicates;
     private final StrayFolders strayFolders;
     private final CorruptLogs corruptLogs;
     private final LogTrash trash;
@@ -101,7 +99,6 @@ public final class LogDirs implements AutoCloseable {
         this.strayFolders = new StrayFolders(storage, environment.time());
         this.corruptLogs = new CorruptLogs(storage, config.random(), strayFolders, this::deleteLater);
         this.moves = new LogDirMoves(new Directories(), environment);
-        this.duplicates = new DuplicateLogs(storage, this::directoryAt);
         this.trash = new LogTrash(new Directories(), environment, UNCONFIGURED, logs);
         this.preferred = Collections.synchronizedMap(new LinkedHashMap<>() {
             @Override
@@ -199,6 +196,7 @@ public final class LogDirs implements AutoCloseable {
                 RecordMemory.of(config.memory()),
                 new SegmentMemory(config.memory().share(MemoryUse.SEGMENTS)));
         var dirs = new LogDirs(environment, config);
+        var found = new FoundLogs(storage, dirs.new Directories(), dirs.logs, dirs.missingFolders);
         IOException failure = null;
         for (var path : directories) {
             var absolute = path.toAbsolutePath().normalize();
@@ -212,14 +210,13 @@ public final class LogDirs implements AutoCloseable {
                 metrics.directoryOffline(directory.path());
                 continue;
             }
-            dirs.adopt(directory);
+            dirs.adopt(directory, found);
         }
         if (dirs.directories.stream().noneMatch(LogDirectory::isOnline)) {
             throw new IOException("No log directory can be used: " + directories, failure);
         }
         dirs.runMarks = new RunMarks(storage, dirs.directories);
-        dirs.forgetEntriesOfRenamedLogs();
-        dirs.trash.adopt();
+        found.finish(dirs.trash);
         dirs.resumeMoves();
         dirs.recovery = dirs.beginRecovery(runner);
         return dirs;
@@ -243,7 +240,7 @@ public final class LogDirs implements AutoCloseable {
         }
     }
 
-    private void adopt(LogDirectory directory) {
+    private void adopt(LogDirectory directory, FoundLogs found) {
         long nowMs = environment.time().milliseconds();
         missingFolders.addAll(directory.missingFolders());
         directory.found().forEach((partition, summary) -> {
@@ -254,10 +251,7 @@ public final class LogDirs implements AutoCloseable {
                     environment,
                     directory,
                     summary);
-            var other = logs.putIfAbsent(partition, log);
-            if (other != null) {
-                keepOne(other, log);
-            }
+            found.add(log);
         });
         for (var path : directory.takeLeftToDelete()) {
             if (CorruptLog.isName(String.valueOf(path.getFileName()))) {
@@ -284,80 +278,6 @@ public final class LogDirs implements AutoCloseable {
                 path,
                 directory,
                 LogDirectory.deleteAtMs(path, environment.time().milliseconds())));
-    }
-
-    private void keepOne(PartitionLog first, PartitionLog second) {
-        var choice = duplicates.choose(first, second);
-        var current = choice.current();
-        var other = choice.other();
-        logs.put(current.topicPartition(), current);
-        if (!choice.moved()) {
-            setSecondAside(current, other);
-            return;
-        }
-        LOG.info(
-                "A partition has moved partition={} from={} to={}",
-                current.topicPartition(),
-                other.logDir(),
-                current.logDir());
-        if (duplicates.hasOnlyLeftAnEntry(other, current)) {
-            missingFolders.remove(new TopicIdPartition(other.topicId(), other.topicPartition()));
-        }
-        clearAfterMove(other, duplicates.isCoveredBy(other, current));
-    }
-
-    /// Both may hold acknowledged records, as when a disk was missing for a while, so a person has to look.
-    private void setSecondAside(PartitionLog first, PartitionLog second) {
-        LOG.error(
-                "A partition is in two log directories, using the first and setting the second aside partition={}"
-                        + " first={} second={}",
-                first.topicPartition(),
-                first.logDir(),
-                second.logDir());
-        try {
-            setFilesAside(second);
-        } catch (StorageException | ApiException e) {
-            LOG.error("Could not set aside the second log of a partition partition={}", second.topicPartition(), e);
-        }
-    }
-
-    /// A move off a full disk can leave an entry there while the log gets another name, in the trash or by an undelete.
-    private void forgetEntriesOfRenamedLogs() {
-        if (missingFolders.isEmpty()) {
-            return;
-        }
-        var withFolder = new HashMap<TopicPartition, PartitionLog>();
-        for (var log : logs.values()) {
-            if (!log.topicId().equals(Uuid.ZERO) && !lacksFolder(log)) {
-                withFolder.put(TrashNames.of(log.topicId(), log.topicPartition().partition()), log);
-            }
-        }
-        for (var missing : List.copyOf(missingFolders)) {
-            var entry = logs.get(missing.topicPartition());
-            var renamed = withFolder.get(TrashNames.of(missing.topicId(), missing.partition()));
-            if (entry != null && renamed != null && duplicates.hasOnlyLeftAnEntry(entry, renamed)) {
-                missingFolders.remove(missing);
-                logs.remove(missing.topicPartition());
-                clearAfterMove(entry, true);
-            }
-        }
-    }
-
-    /// A full or failing source must not keep the node from starting.
-    private void clearAfterMove(PartitionLog earlier, boolean covered) {
-        var source = directoryAt(earlier.logDir());
-        try {
-            source.forget(earlier);
-            if (covered) {
-                deleteFiles(earlier, 0);
-            } else {
-                setFilesAside(earlier);
-            }
-        } catch (IOException e) {
-            source.fail("Clearing '" + earlier.directory() + "' after a move failed", e);
-        } catch (StorageException e) {
-            LOG.warn("A moved log stays in its failed directory partition={}", earlier.topicPartition(), e);
-        }
     }
 
     private LogRecovery beginRecovery(RecoveryRunner runner) {

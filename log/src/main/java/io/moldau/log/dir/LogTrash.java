@@ -12,6 +12,7 @@ import io.moldau.log.storage.StorageException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -64,6 +65,23 @@ public final class LogTrash {
                 live.remove(log.topicPartition());
             }
         }
+    }
+
+    /// Takes a log that was found on disk under the name of another topic's log.
+    ///
+    /// @return the log with its old name if the trash already has one of that partition, or the disk is full
+    synchronized @Nullable PartitionLog addDisplaced(PartitionLog log) {
+        var name = TrashNames.of(log.topicId(), log.topicPartition().partition());
+        if (trashed.containsKey(name)) {
+            return log;
+        }
+        var displaced = new HashMap<>(Map.of(log.topicPartition(), log));
+        try {
+            rename(log, displaced, name, trashed, untouched);
+        } catch (ApiException | StorageException e) {
+            LOG.warn("A log cannot be moved to the trash partition={} reason={}", log.topicPartition(), e.getMessage());
+        }
+        return displaced.get(log.topicPartition());
     }
 
     /// A live view.

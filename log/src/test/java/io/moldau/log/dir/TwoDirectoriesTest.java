@@ -35,6 +35,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What happens in one log directory must not cost the replicas in another, or count as a loss where there is none.
 @StagesFaults
@@ -169,6 +170,69 @@ class TwoDirectoriesTest {
                 .returns(end, PartitionLog::logEndOffset);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"topic", "renamed"})
+    void aDirectoryThatMissedARunDoesNotDisplaceALogInTheTrash(String undeletedAs) throws IOException {
+        runWithoutTheFirstDirectory();
+        append(0, SECOND);
+        dirs.trash().add(append(0, SECOND).topicPartition());
+        dirs.close();
+
+        dirs = open();
+        dirs.trash().add(new TopicPartition("topic", 0));
+
+        var undeleted = new TopicIdPartition(topicId, new TopicPartition(undeletedAs, 0));
+        assertThat(dirs.getOrCreate(undeleted, CONFIG).logEndOffset()).isEqualTo(2);
+        assertThat(dirs.strays().get(FIRST)).hasSize(1);
+    }
+
+    @Test
+    void aDeletedTopicOnAReturningDirectoryCanBeUndeletedBesideItsSuccessor() throws IOException {
+        var deleted = new TopicIdPartition(topicId, new TopicPartition("old", 0));
+        runWithoutTheFirstDirectory();
+        topicId = new Uuid(3, 4);
+        append(0, SECOND);
+        dirs.close();
+
+        dirs = open();
+
+        assertThat(dirs.logs()).singleElement().returns(topicId, PartitionLog::topicId);
+        assertThat(LogFixture.records(dirs.getOrCreate(deleted, CONFIG))).hasSize(1);
+    }
+
+    @Test
+    void anOutdatedLogIsSetAsideOnAFullDisk() throws IOException {
+        runWithoutTheFirstDirectory();
+        append(0, SECOND);
+        dirs.close();
+        dirs = open(fullAfterOpening());
+        disk.capacity(Long.MAX_VALUE);
+        dirs.runMarks().registered(7);
+        dirs.close();
+
+        assertThat(open().logs()).singleElement().returns(SECOND, PartitionLog::logDir);
+    }
+
+    /// Leaves one record of partition 0 there.
+    private void runWithoutTheFirstDirectory() throws IOException {
+        dirs.runMarks().registered(5);
+        append(0, FIRST);
+        dirs.close();
+        dirs = LogDirs.open(List.of(SECOND), disk, time, LogDirsConfig.defaults(new Random(1)), LogMetrics.NONE);
+        dirs.runMarks().registered(6);
+    }
+
+    private LogStorage fullAfterOpening() {
+        return (LogStorage) Proxy.newProxyInstance(
+                LogStorage.class.getClassLoader(), new Class<?>[] {LogStorage.class}, (_, method, arguments) -> {
+                    // Both directories have written their own files by then.
+                    if (method.getName().equals("exists") && arguments[0].equals(SECOND.resolve("topic-0"))) {
+                        leaveFree(0);
+                    }
+                    return method.invoke(disk, arguments);
+                });
+    }
+
     @Test
     void aHungWriteOfARunMarkDoesNotBlockChangesOfMetadata() throws Exception {
         var armed = new AtomicBoolean();
@@ -214,11 +278,7 @@ class TwoDirectoriesTest {
 
     @Test
     void aDirectoryThatMissedARunIsStillOutdatedAfterMetadataWasAccepted() throws IOException {
-        dirs.runMarks().registered(5);
-        append(0, FIRST);
-        dirs.close();
-        dirs = LogDirs.open(List.of(SECOND), disk, time, LogDirsConfig.defaults(new Random(1)), LogMetrics.NONE);
-        dirs.runMarks().registered(6);
+        runWithoutTheFirstDirectory();
         append(0, SECOND);
         dirs.close();
 
@@ -272,16 +332,8 @@ class TwoDirectoriesTest {
     void aStartAfterAKillInAMoveNeedsNoSpaceToClearItsSource() throws IOException {
         assertThat(preparedMove(append(0, FIRST)).swap()).isNotNull();
         disk.killProcess();
-        var storage = (LogStorage) Proxy.newProxyInstance(
-                LogStorage.class.getClassLoader(), new Class<?>[] {LogStorage.class}, (_, method, arguments) -> {
-                    // Both directories have written their own files by then.
-                    if (method.getName().equals("exists") && arguments[0].equals(SECOND.resolve("topic-0"))) {
-                        leaveFree(0);
-                    }
-                    return method.invoke(disk, arguments);
-                });
 
-        LogDirs next = open(storage);
+        LogDirs next = open(fullAfterOpening());
 
         assertThat(next.directories()).allMatch(LogDirState.Online.class::isInstance);
         assertThat(next.logs()).singleElement().returns(SECOND, PartitionLog::logDir);

@@ -1,0 +1,176 @@
+package io.moldau.log.dir;
+
+import io.moldau.common.ApiException;
+import io.moldau.common.TopicIdPartition;
+import io.moldau.common.TopicPartition;
+import io.moldau.common.Uuid;
+import io.moldau.log.PartitionLog;
+import io.moldau.log.dir.DuplicateLogs.Choice;
+import io.moldau.log.dir.DuplicateLogs.Evidence;
+import io.moldau.log.storage.LogStorage;
+import io.moldau.log.storage.StorageException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Leaves one log for each name and each partition among those that a start finds. It must finish in that start: the
+/// broker's registration then gives all directories the same run mark. Owned by the thread that opens [LogDirs].
+final class FoundLogs {
+
+    private static final Logger LOG = LoggerFactory.getLogger(FoundLogs.class);
+
+    /// A partition under any name: the trash and an undelete rename its folder.
+    private record Identity(Uuid topicId, int partition) {
+        static Identity of(PartitionLog log) {
+            return new Identity(log.topicId(), log.topicPartition().partition());
+        }
+    }
+
+    private final LogTrash.Owner directories;
+    private final DuplicateLogs duplicates;
+    private final Map<TopicPartition, PartitionLog> logs;
+    private final Set<TopicIdPartition> missingFolders;
+    /// Logs whose name another topic's log has. The metadata decides whether their topic is still needed.
+    private final Set<PartitionLog> displaced = new LinkedHashSet<>();
+
+    /// @param logs receives the logs
+    /// @param missingFolders loses the entries that are no loss
+    FoundLogs(
+            LogStorage storage,
+            LogTrash.Owner directories,
+            Map<TopicPartition, PartitionLog> logs,
+            Set<TopicIdPartition> missingFolders) {
+        this.directories = directories;
+        this.duplicates = new DuplicateLogs(storage, directories::at);
+        this.logs = logs;
+        this.missingFolders = missingFolders;
+    }
+
+    void add(PartitionLog log) {
+        var first = logs.putIfAbsent(log.topicPartition(), log);
+        if (first == null) {
+            return;
+        }
+        Choice choice = duplicates.choose(first, log);
+        logs.put(log.topicPartition(), choice.current());
+        if (hasTopicId(choice.other())
+                && hasTopicId(choice.current())
+                && !first.topicId().equals(log.topicId())
+                && duplicates.hasFolder(choice.other())) {
+            displaced.add(choice.other());
+        } else {
+            retireOther(choice);
+        }
+    }
+
+    /// After the last [#add].
+    void finish(LogTrash trash) {
+        forgetEntriesOfRenamedLogs(keepOneOfEachPartition());
+        trash.adopt();
+        for (var log : displaced) {
+            LOG.warn("Two topics have a log of one name partition={} trashed={}", log.topicPartition(), log.topicId());
+            if (trash.addDisplaced(log) instanceof PartitionLog left) {
+                retire(left, false);
+            }
+        }
+    }
+
+    private Map<Identity, PartitionLog> keepOneOfEachPartition() {
+        var all = new ArrayList<>(logs.values());
+        all.addAll(displaced);
+        var kept = new HashMap<Identity, PartitionLog>();
+        for (var log : all) {
+            if (hasTopicId(log) && !missingFolders.contains(idOf(log))) {
+                kept.merge(Identity.of(log), log, this::keepOne);
+            }
+        }
+        return kept;
+    }
+
+    /// Without evidence both stay, and the one with the topic's present name is used.
+    private PartitionLog keepOne(PartitionLog first, PartitionLog second) {
+        if (!duplicates.hasFolder(first) || !duplicates.hasFolder(second)) {
+            return duplicates.hasFolder(first) ? first : second;
+        }
+        Choice choice = duplicates.choose(first, second);
+        if (choice.evidence() != Evidence.NONE) {
+            logs.remove(choice.other().topicPartition(), choice.other());
+            displaced.remove(choice.other());
+            retireOther(choice);
+        }
+        return choice.current();
+    }
+
+    /// A move off a full disk can leave an entry there while the log gets another name, in the trash or by an undelete.
+    private void forgetEntriesOfRenamedLogs(Map<Identity, PartitionLog> withFolder) {
+        for (var missing : List.copyOf(missingFolders)) {
+            var entry = logs.get(missing.topicPartition());
+            var renamed = withFolder.get(new Identity(missing.topicId(), missing.partition()));
+            if (entry != null && renamed != null && duplicates.hasOnlyLeftAnEntry(entry, renamed)) {
+                missingFolders.remove(missing);
+                logs.remove(missing.topicPartition());
+                retire(entry, true);
+            }
+        }
+    }
+
+    private void retireOther(Choice choice) {
+        var current = choice.current();
+        var other = choice.other();
+        if (choice.evidence() != Evidence.MOVES) {
+            // Both may hold acknowledged records, as when a disk was missing for a while, so a person has to look.
+            LOG.error(
+                    "A partition is in two log directories, using the first and setting the second aside partition={}"
+                            + " first={} second={}",
+                    current.topicPartition(),
+                    current.logDir(),
+                    other.logDir());
+            retire(other, false);
+            return;
+        }
+        LOG.info(
+                "A partition has moved partition={} from={} to={}",
+                current.topicPartition(),
+                other.logDir(),
+                current.logDir());
+        if (duplicates.hasOnlyLeftAnEntry(other, current)) {
+            missingFolders.remove(idOf(other));
+        }
+        retire(other, duplicates.isCoveredBy(other, current));
+    }
+
+    /// Needs no disk space. If the log keeps its name anyway, its directory goes offline and gets no new run mark.
+    private void retire(PartitionLog log, boolean delete) {
+        var directory = directories.at(log.logDir());
+        try {
+            if (directory.isOnline()) {
+                directory.forget(log);
+            }
+            if (delete) {
+                directories.deleteFiles(log);
+            } else {
+                directories.setFilesAside(log);
+            }
+        } catch (IOException e) {
+            directory.fail("Removing the outdated log '" + log.directory() + "' failed", e);
+        } catch (ApiException e) {
+            directory.fail("Removing the outdated log '" + log.directory() + "' failed", new IOException(e));
+        } catch (StorageException e) {
+            LOG.warn("An outdated log stays in its failed directory partition={}", log.topicPartition(), e);
+        }
+    }
+
+    private static boolean hasTopicId(PartitionLog log) {
+        return !log.topicId().equals(Uuid.ZERO);
+    }
+
+    private static TopicIdPartition idOf(PartitionLog log) {
+        return new TopicIdPartition(log.topicId(), log.topicPartition());
+    }
+}
