@@ -61,7 +61,9 @@ final class DuplicateLogs {
             return survivor;
         }
         // The survivor is the source of a move whose target then failed, or a new replica that replaced the target.
-        return moved == survivor || isCoveredBy(survivor, moved) ? null : survivor;
+        boolean movedIsCurrent = moved == survivor
+                || (isCoveredBy(survivor, moved) && survivor.logStartOffset() <= moved.logStartOffset());
+        return movedIsCurrent ? null : survivor;
     }
 
     private static @Nullable PartitionLog greater(

@@ -10,12 +10,12 @@ import io.moldau.log.dir.DuplicateLogs.Evidence;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.StorageException;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,10 +59,7 @@ final class FoundLogs {
         }
         Choice choice = duplicates.choose(first, log);
         logs.put(log.topicPartition(), choice.current());
-        if (hasTopicId(choice.other())
-                && hasTopicId(choice.current())
-                && !first.topicId().equals(log.topicId())
-                && duplicates.hasFolder(choice.other())) {
+        if (hasTopicId(first) && hasTopicId(log) && !first.topicId().equals(log.topicId())) {
             displaced.add(choice.other());
         } else {
             retireOther(choice);
@@ -74,18 +71,26 @@ final class FoundLogs {
         forgetEntriesOfRenamedLogs(keepOneOfEachPartition());
         trash.adopt();
         for (var log : displaced) {
-            LOG.warn("Two topics have a log of one name partition={} trashed={}", log.topicPartition(), log.topicId());
-            if (trash.addDisplaced(log) instanceof PartitionLog left) {
-                retire(left, false);
+            LOG.warn("Two topics have a log of one name partition={} other={}", log.topicPartition(), log.topicId());
+            PartitionLog left = duplicates.hasFolder(log) ? trash.addDisplaced(log) : log;
+            if (left != null) {
+                retire(left, !duplicates.hasFolder(left));
             }
         }
     }
 
+    private List<PartitionLog> all() {
+        return Stream.concat(logs.values().stream(), displaced.stream()).toList();
+    }
+
+    private void remove(PartitionLog log) {
+        logs.remove(log.topicPartition(), log);
+        displaced.remove(log);
+    }
+
     private Map<Identity, PartitionLog> keepOneOfEachPartition() {
-        var all = new ArrayList<>(logs.values());
-        all.addAll(displaced);
         var kept = new HashMap<Identity, PartitionLog>();
-        for (var log : all) {
+        for (var log : all()) {
             if (hasTopicId(log) && !missingFolders.contains(idOf(log))) {
                 kept.merge(Identity.of(log), log, this::keepOne);
             }
@@ -100,8 +105,7 @@ final class FoundLogs {
         }
         Choice choice = duplicates.choose(first, second);
         if (choice.evidence() != Evidence.NONE) {
-            logs.remove(choice.other().topicPartition(), choice.other());
-            displaced.remove(choice.other());
+            remove(choice.other());
             retireOther(choice);
         }
         return choice.current();
@@ -109,12 +113,12 @@ final class FoundLogs {
 
     /// A move off a full disk can leave an entry there while the log gets another name, in the trash or by an undelete.
     private void forgetEntriesOfRenamedLogs(Map<Identity, PartitionLog> withFolder) {
-        for (var missing : List.copyOf(missingFolders)) {
-            var entry = logs.get(missing.topicPartition());
-            var renamed = withFolder.get(new Identity(missing.topicId(), missing.partition()));
-            if (entry != null && renamed != null && duplicates.hasOnlyLeftAnEntry(entry, renamed)) {
-                missingFolders.remove(missing);
-                logs.remove(missing.topicPartition());
+        for (var entry : all()) {
+            if (missingFolders.contains(idOf(entry))
+                    && withFolder.get(Identity.of(entry)) instanceof PartitionLog renamed
+                    && duplicates.hasOnlyLeftAnEntry(entry, renamed)) {
+                missingFolders.remove(idOf(entry));
+                remove(entry);
                 retire(entry, true);
             }
         }

@@ -150,8 +150,8 @@ class TwoDirectoriesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, /second, 2", "3, /first, 3"})
-    void aMovedLogOnAFailedDirectoryCountsOnlyIfItHasAllOfItsReplacement(int copied, Path current, long end)
+    @CsvSource({"1, 0, /second, 2", "3, 0, /first, 3", "2, 1, /first, 2"})
+    void aMovedLogOnAFailedDirectoryCountsOnlyIfItHasAllOfItsReplacement(int copied, long start, Path current, long end)
             throws IOException {
         dirs.runMarks().registered(5);
         assertThat(dirs.moves().finish(preparedMove(append(0, FIRST)))).isTrue();
@@ -161,6 +161,7 @@ class TwoDirectoriesTest {
         for (int i = 0; i < copied; i++) {
             append(0, FIRST).flush();
         }
+        Objects.requireNonNull(dirs.get(moved.topicPartition())).advanceLogStartOffset(start);
         dirs.runMaintenance(time.milliseconds());
         disk.killProcess();
 
@@ -340,14 +341,19 @@ class TwoDirectoriesTest {
         assertThat(disk.exists(FIRST.resolve("topic-0"))).isFalse();
     }
 
-    @Test
-    void anEntryThatAMoveLeftDoesNotDisplaceTheLogInTheTrash() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anEntryThatAMoveLeftDoesNotDisplaceTheLogInTheTrash(boolean nameIsInUse) throws IOException {
         PartitionLog log = append(0, FIRST);
         dirs.checkpoint();
         Path journal = FIRST.resolve(LogDirJournal.JOURNAL + 0);
         byte[] beforeTheMove = disk.readAll(journal);
         assertThat(dirs.moves().finish(preparedMove(log))).isTrue();
         dirs.trash().add(log.topicPartition());
+        if (nameIsInUse) {
+            topicId = new Uuid(3, 4);
+            append(0, SECOND);
+        }
         disk.killProcess();
         // As on a full disk.
         disk.overwrite(journal, beforeTheMove);
@@ -355,7 +361,8 @@ class TwoDirectoriesTest {
         LogDirs next = open();
 
         assertThat(next.missingFolders()).isEmpty();
-        assertThat(LogFixture.records(next.getOrCreate(new TopicIdPartition(topicId, log.topicPartition()), CONFIG)))
+        assertThat(LogFixture.records(
+                        next.getOrCreate(new TopicIdPartition(log.topicId(), log.topicPartition()), CONFIG)))
                 .hasSize(1);
     }
 
