@@ -128,9 +128,7 @@ final class SegmentIndexer {
             return;
         }
         try {
-            // Times first: loading trusts the time index up to the last entry of the offset index.
-            indexes.times.write();
-            indexes.offsets.write();
+            indexes.write();
         } catch (IOException e) {
             if (!DiskException.isFull(e) && !OutOfDescriptorsException.isCauseOf(e)) {
                 throw e;
@@ -222,7 +220,7 @@ final class SegmentIndexer {
             rebuild = !indexes.read(segment.sizeInBytes());
         }
         if (rebuild) {
-            indexes.write();
+            indexes.writeRebuilt();
         }
         return rebuild;
     }

@@ -111,9 +111,16 @@ public final class SegmentIndexes implements Closeable {
         times.hold();
     }
 
+    /// Times first: loading trusts the time index up to the last entry of the offset index.
     void write() throws IOException {
-        offsets.write();
         times.write();
+        offsets.write();
+    }
+
+    /// No recovery checks a closed segment again, and retention takes the last time entry for its greatest timestamp.
+    void writeRebuilt() throws IOException {
+        times.writeAtomically();
+        offsets.write();
     }
 
     void force() throws IOException {

@@ -31,6 +31,7 @@ final class SparseIndex {
     private static final Logger LOG = LoggerFactory.getLogger(SparseIndex.class);
 
     private static final int READ_BLOCK = 4096;
+    private static final int PAGE_BYTES = 4096;
 
     /// So many of the newest entries stay in memory when they are written, for readers near the end of the log.
     private static final int KEPT = 128;
@@ -431,9 +432,26 @@ final class SparseIndex {
             target.truncate(expected);
             unforced = true;
         }
-        if (written == n) {
+        if (written < n) {
+            target.write(encodeUpTo(n), expected);
+            wrote(n);
+        }
+    }
+
+    /// As [#write] after a [#reset], but neither a full disk nor a power loss leaves only some of the entries. A write
+    /// within one page has no such parts, and needs no fsync.
+    void writeAtomically() throws IOException {
+        int n = count;
+        if (held != null || n * entryBytes <= PAGE_BYTES) {
+            write();
             return;
         }
+        storage.replace(path, encodeUpTo(n).array(), true);
+        hasFile = true;
+        wrote(n);
+    }
+
+    private ByteBuffer encodeUpTo(int n) {
         var current = entries;
         var buffer = ByteBuffer.allocate((n - written) * entryBytes);
         for (int i = written; i < n; i++) {
@@ -445,7 +463,10 @@ final class SparseIndex {
             }
             buffer.putInt(current.values[i - current.onDisk]);
         }
-        target.write(buffer.flip(), expected);
+        return buffer.flip();
+    }
+
+    private void wrote(int n) {
         written = n;
         unforced = true;
         if (isLarge()) {

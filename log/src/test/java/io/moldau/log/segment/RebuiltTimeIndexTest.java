@@ -1,0 +1,67 @@
+package io.moldau.log.segment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.log.LogConfig;
+import io.moldau.log.LogFixture;
+import io.moldau.log.PartitionLog;
+import io.moldau.log.storage.SimulatedStorage;
+import io.moldau.testing.MockTime;
+import io.moldau.testing.StagesFaults;
+import io.moldau.wire.record.BatchBuilder;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+@StagesFaults
+class RebuiltTimeIndexTest {
+
+    private static final long RETENTION_MS = 1_000_000;
+
+    /// Each batch gets a time entry, and they fill more than a page.
+    private static final int OLD_BATCHES = 350;
+
+    private final MockTime time = new MockTime();
+    private final SimulatedStorage disk = new SimulatedStorage(time, new Random(1));
+    private final LogFixture fixture = new LogFixture(disk, Path.of("/data"), time)
+            .config(LogConfig.DEFAULTS.toBuilder().retentionMs(RETENTION_MS).build());
+
+    /// The newest record is not the last one, so only the end of the time index knows of it.
+    @Test
+    void aPartlyWrittenIndexDoesNotLetRetentionDeleteYoungRecords() throws IOException {
+        time.advanceMillis(3 * RETENTION_MS);
+        long longAgoMs = time.milliseconds() - 2 * RETENTION_MS;
+        for (int i = 0; i < OLD_BATCHES; i++) {
+            append(longAgoMs + i);
+        }
+        append(time.milliseconds());
+        append(longAgoMs);
+        append(longAgoMs);
+        fixture.log().roll();
+        append(time.milliseconds());
+        Path folder = fixture.log().directory();
+
+        // One in twelve torn writes ends between two entries.
+        for (int round = 0; round < 50; round++) {
+            fixture.dirs().close();
+            disk.delete(SegmentFiles.path(folder, 0, SegmentFiles.TIME_INDEX));
+            disk.syncDirectory(folder);
+            assertThat(fixture.reopen().maxTimestamp()).isNotNull();
+            disk.cutPower(SimulatedStorage.Unforced.RANDOM);
+            PartitionLog log = fixture.reopen();
+            log.open();
+            log.setHighWatermark(log.logEndOffset());
+
+            log.deleteOldSegments(time.milliseconds());
+
+            assertThat(log.logStartOffset()).as("in round %d", round).isZero();
+        }
+    }
+
+    private void append(long timestamp) {
+        fixture.append(new BatchBuilder()
+                .append(timestamp, new byte[1], new byte[4_200])
+                .build());
+    }
+}
