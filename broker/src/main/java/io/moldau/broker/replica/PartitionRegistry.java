@@ -369,7 +369,8 @@ public final class PartitionRegistry implements AutoCloseable {
     /// Where a directory could not be opened, what it holds is not known here; an empty log elsewhere
     /// must not take its place.
     private boolean isInFailedDirectory(TopicIdPartition id, PartitionRegistration registration) {
-        if (logs.get(id.topicPartition()) != null) {
+        // An entry without a folder can be all that a move to the failed directory left here.
+        if (logs.get(id.topicPartition()) != null && !logs.missingFolders().contains(id)) {
             return false;
         }
         Uuid directory = registration.directory(localId);

@@ -116,8 +116,10 @@ final class FoundLogs {
         for (var entry : all()) {
             if (missingFolders.contains(idOf(entry))
                     && withFolder.get(Identity.of(entry)) instanceof PartitionLog renamed
-                    && duplicates.hasOnlyLeftAnEntry(entry, renamed)) {
-                missingFolders.remove(idOf(entry));
+                    && duplicates.hasFolder(renamed)) {
+                if (duplicates.hasOnlyLeftAnEntry(entry, renamed)) {
+                    missingFolders.remove(idOf(entry));
+                }
                 remove(entry);
                 retire(entry, true);
             }

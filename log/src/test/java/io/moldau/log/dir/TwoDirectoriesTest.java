@@ -366,6 +366,27 @@ class TwoDirectoriesTest {
                 .hasSize(1);
     }
 
+    @Test
+    void anEntryThatAMoveLeftDoesNotDisplaceAShorterLogInTheTrash() throws IOException {
+        append(0, FIRST);
+        PartitionLog log = append(0, FIRST);
+        dirs.flushAll();
+        dirs.checkpoint();
+        Path journal = FIRST.resolve(LogDirJournal.JOURNAL + 0);
+        byte[] beforeTheMove = disk.readAll(journal);
+        assertThat(dirs.moves().finish(preparedMove(log))).isTrue();
+        log.truncateTo(1);
+        dirs.trash().add(log.topicPartition());
+        disk.killProcess();
+        disk.overwrite(journal, beforeTheMove);
+
+        LogDirs next = open();
+        next.trash().add(log.topicPartition());
+
+        assertThat(LogFixture.records(next.getOrCreate(new TopicIdPartition(topicId, log.topicPartition()), CONFIG)))
+                .hasSize(1);
+    }
+
     private void leaveFree(int bytes) {
         disk.capacity(Integer.MAX_VALUE);
         disk.capacity(Integer.MAX_VALUE - disk.usableBytes(FIRST) + bytes);
