@@ -91,7 +91,7 @@ final class FoundLogs {
     private Map<Identity, PartitionLog> keepOneOfEachPartition() {
         var kept = new HashMap<Identity, PartitionLog>();
         for (var log : all()) {
-            if (hasTopicId(log) && !missingFolders.contains(idOf(log))) {
+            if (hasTopicId(log) && !isOnlyAnEntry(log)) {
                 kept.merge(Identity.of(log), log, this::keepOne);
             }
         }
@@ -114,7 +114,7 @@ final class FoundLogs {
     /// A move off a full disk can leave an entry there while the log gets another name, in the trash or by an undelete.
     private void forgetEntriesOfRenamedLogs(Map<Identity, PartitionLog> withFolder) {
         for (var entry : all()) {
-            if (missingFolders.contains(idOf(entry))
+            if (isOnlyAnEntry(entry)
                     && withFolder.get(Identity.of(entry)) instanceof PartitionLog renamed
                     && duplicates.hasFolder(renamed)) {
                 if (duplicates.hasOnlyLeftAnEntry(entry, renamed)) {
@@ -170,6 +170,11 @@ final class FoundLogs {
         } catch (StorageException e) {
             LOG.warn("An outdated log stays in its failed directory partition={}", log.topicPartition(), e);
         }
+    }
+
+    /// A partition can be reported as missing and still have an outdated folder in another directory.
+    private boolean isOnlyAnEntry(PartitionLog log) {
+        return missingFolders.contains(idOf(log)) && !duplicates.hasFolder(log);
     }
 
     private static boolean hasTopicId(PartitionLog log) {

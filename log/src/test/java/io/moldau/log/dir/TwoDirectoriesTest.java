@@ -387,6 +387,26 @@ class TwoDirectoriesTest {
                 .hasSize(1);
     }
 
+    @Test
+    void noCopyOfAMissingFolderIsDeleted() throws IOException {
+        PartitionLog log = append(0, FIRST);
+        List<Path> copies = List.of(
+                SECOND.resolve("topic-0"),
+                SECOND.resolve(TrashNames.of(topicId, 0).toString()));
+        for (Path copy : copies) {
+            disk.createDirectories(copy);
+            for (String name : List.of("00000000000000000000.log", "partition.metadata")) {
+                disk.replace(copy.resolve(name), disk.readAll(log.directory().resolve(name)), true);
+            }
+        }
+        append(0, FIRST);
+        dirs.close();
+        disk.deleteTree(log.directory());
+
+        assertThat(open().missingFolders()).hasSize(1);
+        assertThat(copies).allMatch(disk::exists);
+    }
+
     private void leaveFree(int bytes) {
         disk.capacity(Integer.MAX_VALUE);
         disk.capacity(Integer.MAX_VALUE - disk.usableBytes(FIRST) + bytes);
