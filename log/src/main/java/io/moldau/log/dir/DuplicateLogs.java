@@ -7,6 +7,7 @@ import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.StorageException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -105,20 +106,39 @@ final class DuplicateLogs {
 
     /// The count of moves says which log is the later one only if nobody has attached an old disk since.
     boolean isCoveredBy(PartitionLog earlier, PartitionLog later) {
-        if (!hasFolder(earlier)) {
-            return true;
-        }
+        return !hasFolder(earlier)
+                || holdsOnceOpen(
+                        earlier,
+                        later,
+                        () -> earlier.topicId().equals(later.topicId())
+                                && earlier.logEndOffset() <= later.logEndOffset()
+                                && lastEpoch(earlier) <= lastEpoch(later));
+    }
+
+    /// By the epoch of the last record, then by length.
+    boolean isNotBehind(PartitionLog log, PartitionLog other) {
+        return holdsOnceOpen(
+                log,
+                other,
+                () -> lastEpoch(log) == lastEpoch(other)
+                        ? log.logEndOffset() >= other.logEndOffset()
+                        : lastEpoch(log) > lastEpoch(other));
+    }
+
+    /// @return false if one of the logs cannot be opened
+    private static boolean holdsOnceOpen(PartitionLog one, PartitionLog other, BooleanSupplier comparison) {
         try {
-            earlier.open();
-            later.open();
-            return earlier.topicId().equals(later.topicId())
-                    && earlier.logEndOffset() <= later.logEndOffset()
-                    && earlier.epochForOffset(earlier.logEndOffset() - 1)
-                            <= later.epochForOffset(later.logEndOffset() - 1);
+            one.open();
+            other.open();
+            return comparison.getAsBoolean();
         } catch (StorageException | ApiException e) {
-            LOG.warn("Two logs of a partition cannot be compared partition={}", later.topicPartition(), e);
+            LOG.warn("Two logs of a partition cannot be compared partition={}", other.topicPartition(), e);
             return false;
         }
+    }
+
+    private static int lastEpoch(PartitionLog log) {
+        return log.epochForOffset(log.logEndOffset() - 1);
     }
 
     boolean hasFolder(PartitionLog log) {

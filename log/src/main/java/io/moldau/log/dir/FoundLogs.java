@@ -98,15 +98,16 @@ final class FoundLogs {
         return kept;
     }
 
-    /// Without evidence both stay, and the one with the topic's present name is used.
+    /// A directory can be present in a run in which its log is not used under that name, so the records must confirm
+    /// the choice. Otherwise both stay, and the one with the topic's present name is used.
     private PartitionLog keepOne(PartitionLog first, PartitionLog second) {
         if (!duplicates.hasFolder(first) || !duplicates.hasFolder(second)) {
             return duplicates.hasFolder(first) ? first : second;
         }
         Choice choice = duplicates.choose(first, second);
-        if (choice.evidence() != Evidence.NONE) {
+        if (choice.evidence() != Evidence.NONE && duplicates.isNotBehind(choice.current(), choice.other())) {
             remove(choice.other());
-            retireOther(choice);
+            setOtherAside(choice);
         }
         return choice.current();
     }
@@ -130,14 +131,7 @@ final class FoundLogs {
         var current = choice.current();
         var other = choice.other();
         if (choice.evidence() != Evidence.MOVES) {
-            // Both may hold acknowledged records, as when a disk was missing for a while, so a person has to look.
-            LOG.error(
-                    "A partition is in two log directories, using the first and setting the second aside partition={}"
-                            + " first={} second={}",
-                    current.topicPartition(),
-                    current.logDir(),
-                    other.logDir());
-            retire(other, false);
+            setOtherAside(choice);
             return;
         }
         LOG.info(
@@ -149,6 +143,17 @@ final class FoundLogs {
             missingFolders.remove(idOf(other));
         }
         retire(other, duplicates.isCoveredBy(other, current));
+    }
+
+    /// Both may hold acknowledged records, as when a disk was missing for a while, so a person has to look.
+    private void setOtherAside(Choice choice) {
+        LOG.error(
+                "A partition is in two log directories, using the first and setting the second aside partition={}"
+                        + " first={} second={}",
+                choice.current().topicPartition(),
+                choice.current().logDir(),
+                choice.other().logDir());
+        retire(choice.other(), false);
     }
 
     /// Needs no disk space. If the log keeps its name anyway, its directory goes offline and gets no new run mark.

@@ -188,6 +188,33 @@ class TwoDirectoriesTest {
     }
 
     @Test
+    void aShorterLogInTheTrashDoesNotDisplaceTheLogOfADirectoryThatWasAbsent() throws IOException {
+        append(0, FIRST);
+        runWithoutTheFirstDirectory();
+        dirs.trash().add(append(0, SECOND).topicPartition());
+        dirs.close();
+
+        assertThat(open().logs()).singleElement().returns(2L, PartitionLog::logEndOffset);
+    }
+
+    @Test
+    void aCopyUnderAnotherNameIsNotDeletedAsTheSourceOfAMove() throws IOException {
+        PartitionLog log = append(0, FIRST);
+        assertThat(dirs.moves().finish(preparedMove(log))).isTrue();
+        dirs.close();
+        copy(log, FIRST.resolve("topic.bak-0"));
+
+        assertThat(open().strays().get(FIRST)).hasSize(1);
+    }
+
+    private void copy(PartitionLog log, Path folder) throws IOException {
+        disk.createDirectories(folder);
+        for (String name : List.of("00000000000000000000.log", "partition.metadata")) {
+            disk.replace(folder.resolve(name), disk.readAll(log.directory().resolve(name)), true);
+        }
+    }
+
+    @Test
     void aDeletedTopicOnAReturningDirectoryCanBeUndeletedBesideItsSuccessor() throws IOException {
         var deleted = new TopicIdPartition(topicId, new TopicPartition("old", 0));
         runWithoutTheFirstDirectory();
@@ -393,11 +420,8 @@ class TwoDirectoriesTest {
         List<Path> copies = List.of(
                 SECOND.resolve("topic-0"),
                 SECOND.resolve(TrashNames.of(topicId, 0).toString()));
-        for (Path copy : copies) {
-            disk.createDirectories(copy);
-            for (String name : List.of("00000000000000000000.log", "partition.metadata")) {
-                disk.replace(copy.resolve(name), disk.readAll(log.directory().resolve(name)), true);
-            }
+        for (Path folder : copies) {
+            copy(log, folder);
         }
         append(0, FIRST);
         dirs.close();
