@@ -7,6 +7,7 @@ import io.moldau.log.scrub.ReadGuard;
 import io.moldau.log.scrub.SegmentCheck;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.space.SpaceLevel;
+import io.moldau.log.storage.CorruptLogException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -137,13 +138,24 @@ final class LogTruncation {
 
     private void cut(long end) throws IOException {
         var state = content.state();
-        var view = state.view();
         var kept = new ArrayList<>(List.of(state.segments()));
         var dropped = new ArrayList<LogSegment>();
         while (kept.size() > 1 && kept.getLast().baseOffset() >= end) {
             dropped.add(kept.removeLast());
         }
         int position = find(kept.getLast(), end, state.endOf(kept.size() - 1)).position();
+        kept.getLast().prepareTruncation(position, end);
+        try {
+            truncateFiles(kept, dropped, position, end);
+        } catch (CorruptLogException e) {
+            // The log's state no longer describes its files, so it must not stay in use.
+            throw home.failedAt(home.place(), e);
+        }
+    }
+
+    private void truncateFiles(List<LogSegment> kept, List<LogSegment> dropped, int position, long end)
+            throws IOException {
+        var view = content.state().view();
         // From the end, so that a crash leaves a prefix. In an adopted log, a hole would pass for a compaction gap.
         for (var segment : dropped) {
             doomed.add(segment);

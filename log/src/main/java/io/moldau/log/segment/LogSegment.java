@@ -380,13 +380,18 @@ public final class LogSegment {
     ///
     /// @param endOffset where the log ends then
     public void truncateAt(int position, long endOffset, ByteBuffer scratch) throws IOException {
-        indexer.ensureIndexes();
+        prepareTruncation(position, endOffset);
         if (position < size) {
-            if (indexes.transactions.truncateTo(endOffset)) {
-                // If the log rolls at this offset, no later flush covers the file.
-                indexes.transactions.force();
-            }
             truncateToPosition(position, endOffset, scratch);
+        }
+    }
+
+    /// The first part of [#truncateAt]. If it finds an index corrupt, the segment is unchanged.
+    public void prepareTruncation(int position, long endOffset) throws IOException {
+        indexer.ensureIndexes();
+        if (position < size && indexes.transactions.truncateTo(endOffset)) {
+            // If the log rolls at this offset, no later flush covers the file.
+            indexes.transactions.force();
         }
     }
 
