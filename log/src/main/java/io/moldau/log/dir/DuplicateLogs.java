@@ -20,7 +20,7 @@ final class DuplicateLogs {
     private static final Logger LOG = LoggerFactory.getLogger(DuplicateLogs.class);
 
     enum Evidence {
-        /// The directory of the other log missed a run of the broker, or failed in it.
+        /// One of the directories missed a run of the broker, or failed in it.
         RUN_MARKS,
         /// The other log looks like the remains of a move.
         MOVES,
@@ -61,10 +61,11 @@ final class DuplicateLogs {
         if (survivor == null || moved == null || !first.topicId().equals(second.topicId())) {
             return survivor;
         }
+        if (moved == survivor) {
+            return null;
+        }
         // The survivor is the source of a move whose target then failed, or a new replica that replaced the target.
-        boolean movedIsCurrent = moved == survivor
-                || (isCoveredBy(survivor, moved) && survivor.logStartOffset() <= moved.logStartOffset());
-        return movedIsCurrent ? null : survivor;
+        return isCoveredBy(survivor, moved) && survivor.logStartOffset() <= moved.logStartOffset() ? moved : survivor;
     }
 
     private static @Nullable PartitionLog greater(

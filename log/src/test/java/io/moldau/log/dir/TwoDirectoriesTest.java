@@ -165,10 +165,13 @@ class TwoDirectoriesTest {
         dirs.runMaintenance(time.milliseconds());
         disk.killProcess();
 
-        assertThat(open().logs())
+        LogDirs next = open();
+
+        assertThat(next.logs())
                 .singleElement()
                 .returns(current, PartitionLog::logDir)
                 .returns(end, PartitionLog::logEndOffset);
+        assertThat(next.strays().get(current.equals(FIRST) ? SECOND : FIRST)).hasSize(1);
     }
 
     @ParameterizedTest
