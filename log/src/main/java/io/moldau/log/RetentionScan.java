@@ -144,6 +144,11 @@ final class RetentionScan {
         }
 
         @Override
+        public boolean isNewestConfirmed() throws IOException {
+            return segment().confirmsMaxTimestamp();
+        }
+
+        @Override
         public long modifiedMs() throws IOException {
             return segment().lastModifiedMs();
         }

@@ -31,6 +31,11 @@ public record RetentionPolicy(long retentionMs, long retentionBytes, boolean del
 
         /// When the file was written to last.
         long modifiedMs() throws IOException;
+
+        /// Whether the records confirm [#newestMs]. Asked only before a young file is deleted for its timestamps.
+        default boolean isNewestConfirmed() throws IOException {
+            return true;
+        }
     }
 
     /// @param deletable how many segments from the oldest on may be deleted; the active one among
@@ -70,7 +75,10 @@ public record RetentionPolicy(long retentionMs, long retentionBytes, boolean del
     private boolean isOld(Segment segment, long nowMs) throws IOException {
         long newest = segment.newestMs();
         boolean believed = newest >= 0 && newest - nowMs <= allowedAheadMs;
-        return isOlder(believed ? newest : segment.modifiedMs(), nowMs);
+        if (believed && !isOlder(newest, nowMs)) {
+            return false;
+        }
+        return isOlder(segment.modifiedMs(), nowMs) || (believed && segment.isNewestConfirmed());
     }
 
     private boolean isOlder(long timeMs, long nowMs) {

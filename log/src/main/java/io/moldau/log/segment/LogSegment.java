@@ -627,8 +627,13 @@ public final class LogSegment {
         return indexer.peekMaxTimestamp();
     }
 
-    /// [#peekMaxTimestamp] for a caller that deletes by it. A time index has no checksum, so where a read error kept it
-    /// from being verified, the segment is no older than its file.
+    /// Whether the batches confirm [#peekMaxTimestamp]. May read the headers of the whole segment, once.
+    public boolean confirmsMaxTimestamp() throws IOException {
+        return indexer.confirmsMaxTimestamp();
+    }
+
+    /// [#peekMaxTimestamp] for a caller that deletes by it. A time index has no checksum, so where it could not be
+    /// verified, the segment is no older than its file.
     public long maxTimestampForDeletion() throws IOException {
         long timestamp = peekMaxTimestamp();
         return indexer.hasUnverifiedTime() ? Math.max(timestamp, lastModifiedMs()) : timestamp;

@@ -47,6 +47,8 @@ final class SegmentIndexer {
     // What the files say of the greatest timestamp before the indexes are loaded, once that was checked.
     private volatile long peekedMaxTimestamp = NOT_PEEKED;
     private volatile boolean unverifiedTime;
+    // The size up to which no batch is known to be newer than the greatest timestamp.
+    private volatile int confirmedBytes;
     private volatile long expectedEnd = BaseOffsets.OPEN_END;
 
     /// @param fresh whether the segment is new, so that there is nothing to load
@@ -57,6 +59,7 @@ final class SegmentIndexer {
         this.offsetOfMaxTimestamp = baseOffset;
         this.nextOffset = baseOffset;
         this.indexesLoaded = fresh;
+        this.confirmedBytes = fresh ? Integer.MAX_VALUE : 0;
     }
 
     void index(RecordBatch batch, int position, int indexIntervalBytes) {
@@ -378,6 +381,7 @@ final class SegmentIndexer {
     /// @param endOffset the offset after byte `end`, or [BaseOffsets#OPEN_END]
     /// @param verify whether the time index may lack the last batches, and so cannot confirm their timestamps
     void restoreAppendState(int end, long endOffset, boolean verify, ByteBuffer scratch) throws IOException {
+        confirmedBytes = 0;
         maxTimestamp = indexes.times.lastKey();
         offsetOfMaxTimestamp = indexes.times.count() == 0 ? baseOffset : baseOffset + indexes.times.lastValue();
         firstBatchTimestamp = readFirstTimestamp(segment.headers(scratch), end);
@@ -438,6 +442,40 @@ final class SegmentIndexer {
             peekedMaxTimestamp = peeked;
         }
         return peeked;
+    }
+
+    /// A time index that has lost its end still passes every check of its entries. Reads the batches after the last
+    /// entry, which are few if timestamps rise.
+    boolean confirmsMaxTimestamp() throws IOException {
+        int size = segment.sizeInBytes();
+        if (size <= confirmedBytes || unverifiedTime) {
+            return !unverifiedTime;
+        }
+        try {
+            unverifiedTime |= !hasNoBatchNewerThan(peekMaxTimestamp(), size);
+        } catch (DiskException e) {
+            e.throwUnlessReadError();
+            unverifiedTime = true;
+        }
+        if (unverifiedTime) {
+            LOG.warn("A time index cannot be verified, so retention uses the file's age file={}", segment.path());
+        }
+        confirmedBytes = size;
+        return !unverifiedTime;
+    }
+
+    private boolean hasNoBatchNewerThan(long timestamp, int size) throws IOException {
+        var walk = new HeaderWalk(segment, size, expectedEnd, ByteBuffer.allocate(LOOKUP_CHUNK));
+        if (indexes.times.peekLast() instanceof SparseIndex.Entry last
+                && indexes.offsets.peekFloor(last.value()) instanceof SparseIndex.Entry near) {
+            walk.from(new LogSegment.IndexEntry(near.value(), baseOffset + near.key()));
+        }
+        while (walk.next()) {
+            if (walk.maxTimestamp() > timestamp) {
+                return false;
+            }
+        }
+        return walk.nextPosition() == size;
     }
 
     boolean hasUnverifiedTime() {

@@ -11,8 +11,11 @@ import io.moldau.testing.StagesFaults;
 import io.moldau.wire.record.BatchBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @StagesFaults
 class RebuiltTimeIndexTest {
@@ -28,8 +31,7 @@ class RebuiltTimeIndexTest {
             .config(LogConfig.DEFAULTS.toBuilder().retentionMs(RETENTION_MS).build());
 
     /// The newest record is not the last one, so only the end of the time index knows of it.
-    @Test
-    void aPartlyWrittenIndexDoesNotLetRetentionDeleteYoungRecords() throws IOException {
+    private Path writeOneYoungRecordAmongOldOnes() {
         time.advanceMillis(3 * RETENTION_MS);
         long longAgoMs = time.milliseconds() - 2 * RETENTION_MS;
         for (int i = 0; i < OLD_BATCHES; i++) {
@@ -40,7 +42,47 @@ class RebuiltTimeIndexTest {
         append(longAgoMs);
         fixture.log().roll();
         append(time.milliseconds());
-        Path folder = fixture.log().directory();
+        return fixture.log().directory();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anIndexThatLostItsEndDelaysRetentionUntilTheFileIsOld(boolean loaded) throws IOException {
+        Path index = SegmentFiles.path(writeOneYoungRecordAmongOldOnes(), 0, SegmentFiles.TIME_INDEX);
+        fixture.dirs().close();
+        disk.overwrite(index, Arrays.copyOf(disk.readAll(index), 10 * 12));
+        PartitionLog log = fixture.reopen();
+        log.open();
+        log.setHighWatermark(log.logEndOffset());
+        if (loaded) {
+            assertThat(log.maxTimestamp()).isNotNull();
+        }
+
+        assertThat(log.deleteOldSegments(time.milliseconds())).isZero();
+        assertThat(log.deleteOldSegments(time.milliseconds() + RETENTION_MS)).isZero();
+        assertThat(log.deleteOldSegments(time.milliseconds() + RETENTION_MS + 1))
+                .isPositive();
+    }
+
+    @Test
+    void aYoungFileOfOldRecordsIsDeletedAfterARestart() throws IOException {
+        time.advanceMillis(3 * RETENTION_MS);
+        for (int timestamp : new int[] {1, 5, 2, 3}) {
+            append(timestamp);
+        }
+        fixture.log().roll();
+        append(time.milliseconds());
+        fixture.dirs().close();
+        PartitionLog log = fixture.reopen();
+        log.open();
+        log.setHighWatermark(log.logEndOffset());
+
+        assertThat(log.deleteOldSegments(time.milliseconds())).isOne();
+    }
+
+    @Test
+    void aPartlyWrittenIndexDoesNotLetRetentionDeleteYoungRecords() throws IOException {
+        Path folder = writeOneYoungRecordAmongOldOnes();
 
         // One in twelve torn writes ends between two entries.
         for (int round = 0; round < 50; round++) {

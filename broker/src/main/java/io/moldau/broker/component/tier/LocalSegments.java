@@ -16,6 +16,11 @@ final class LocalSegments {
         }
 
         @Override
+        public boolean isNewestConfirmed() throws IOException {
+            return segment.confirmsMaxTimestamp();
+        }
+
+        @Override
         public long modifiedMs() throws IOException {
             return segment.lastModifiedMs();
         }
