@@ -1,12 +1,14 @@
 package io.moldau.log.dir;
 
 import io.moldau.common.ApiException;
+import io.moldau.common.Uuid;
 import io.moldau.log.LogMoves;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.StorageException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
@@ -19,7 +21,14 @@ final class DuplicateLogs {
 
     private static final Logger LOG = LoggerFactory.getLogger(DuplicateLogs.class);
 
+    /// For logs that are open. The log start only rises, so it orders two logs with the same end.
+    private static final Comparator<PartitionLog> BY_RECORDS = Comparator.comparingInt(DuplicateLogs::lastEpoch)
+            .thenComparingLong(PartitionLog::logEndOffset)
+            .thenComparingLong(PartitionLog::logStartOffset);
+
     enum Evidence {
+        /// The log has later records than the other.
+        RECORDS,
         /// One of the directories missed a run of the broker, or failed in it.
         RUN_MARKS,
         /// The other log looks like the remains of a move.
@@ -37,8 +46,38 @@ final class DuplicateLogs {
         this.directoryAt = directoryAt;
     }
 
-    /// Without any evidence, the first is current.
+    /// The records decide if they can, because a directory can be in use in a run in which its log is not.
     Choice choose(PartitionLog first, PartitionLog second) {
+        Choice byHistory = chooseByHistory(first, second);
+        PartitionLog current = byHistory.current();
+        PartitionLog other = byHistory.other();
+        if (hasFolder(current)
+                && hasFolder(other)
+                && !current.topicId().equals(Uuid.ZERO)
+                && current.topicId().equals(other.topicId())
+                && holdsOnceOpen(other, current, () -> hasLaterRecords(other, current))) {
+            return new Choice(other, current, Evidence.RECORDS);
+        }
+        return byHistory;
+    }
+
+    /// A log whose records were all deleted has no epoch to compare.
+    private static boolean hasLaterRecords(PartitionLog log, PartitionLog other) {
+        if (other.logEndOffset() == 0) {
+            return log.logEndOffset() > 0;
+        }
+        if (isEmpty(log) || isEmpty(other)) {
+            return false;
+        }
+        return BY_RECORDS.compare(log, other) > 0;
+    }
+
+    private static boolean isEmpty(PartitionLog log) {
+        return lastEpoch(log) < 0 || log.logStartOffset() == log.logEndOffset();
+    }
+
+    /// By what happened to their directories. Without any evidence, the first is current.
+    Choice chooseByHistory(PartitionLog first, PartitionLog second) {
         PartitionLog moved = movedLast(first, second);
         PartitionLog current = hasFolder(first) && hasFolder(second) ? usedLast(first, second, moved) : null;
         if (current != null) {
@@ -58,14 +97,7 @@ final class DuplicateLogs {
             return ranLast;
         }
         PartitionLog survivor = greater(first, second, log -> RunMarks.failuresOutlived(storage, log.logDir()));
-        if (survivor == null || moved == null || !first.topicId().equals(second.topicId())) {
-            return survivor;
-        }
-        if (moved == survivor) {
-            return null;
-        }
-        // The survivor is the source of a move whose target then failed, or a new replica that replaced the target.
-        return isCoveredBy(survivor, moved) && survivor.logStartOffset() <= moved.logStartOffset() ? moved : survivor;
+        return survivor == moved && first.topicId().equals(second.topicId()) ? null : survivor;
     }
 
     private static @Nullable PartitionLog greater(
@@ -112,18 +144,13 @@ final class DuplicateLogs {
                         earlier,
                         later,
                         () -> earlier.topicId().equals(later.topicId())
+                                && earlier.logStartOffset() >= later.logStartOffset()
                                 && earlier.logEndOffset() <= later.logEndOffset()
                                 && lastEpoch(earlier) <= lastEpoch(later));
     }
 
-    /// By the epoch of the last record, then by length.
     boolean isNotBehind(PartitionLog log, PartitionLog other) {
-        return holdsOnceOpen(
-                log,
-                other,
-                () -> lastEpoch(log) == lastEpoch(other)
-                        ? log.logEndOffset() >= other.logEndOffset()
-                        : lastEpoch(log) > lastEpoch(other));
+        return holdsOnceOpen(log, other, () -> BY_RECORDS.compare(log, other) >= 0);
     }
 
     /// @return false if one of the logs cannot be opened
@@ -142,7 +169,9 @@ final class DuplicateLogs {
         return log.epochForOffset(log.logEndOffset() - 1);
     }
 
+    /// Only the directory's listing shows that there is none: a look-up of the path also fails on an I/O error.
     boolean hasFolder(PartitionLog log) {
-        return storage.exists(log.directory());
+        return storage.exists(log.directory())
+                || !directoryAt.apply(log.logDir()).wasFoundWithoutFolder(log.topicPartition());
     }
 }

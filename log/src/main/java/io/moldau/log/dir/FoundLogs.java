@@ -40,7 +40,7 @@ final class FoundLogs {
     private final Set<PartitionLog> displaced = new LinkedHashSet<>();
 
     /// @param logs receives the logs
-    /// @param missingFolders loses the entries that are no loss
+    /// @param missingFolders loses the entries that are no loss, and gains partitions whose last used log is retired
     FoundLogs(
             LogStorage storage,
             LogTrash.Owner directories,
@@ -59,6 +59,10 @@ final class FoundLogs {
         }
         Choice choice = duplicates.choose(first, log);
         logs.put(log.topicPartition(), choice.current());
+        if (choice.evidence() == Evidence.RECORDS) {
+            // Its later records may be ones that the other log had truncated, so it is not known to be complete.
+            missingFolders.add(idOf(log));
+        }
         if (hasTopicId(first) && hasTopicId(log) && !first.topicId().equals(log.topicId())) {
             displaced.add(choice.other());
         } else {
@@ -104,7 +108,7 @@ final class FoundLogs {
         if (!duplicates.hasFolder(first) || !duplicates.hasFolder(second)) {
             return duplicates.hasFolder(first) ? first : second;
         }
-        Choice choice = duplicates.choose(first, second);
+        Choice choice = duplicates.chooseByHistory(first, second);
         if (choice.evidence() != Evidence.NONE && duplicates.isNotBehind(choice.current(), choice.other())) {
             remove(choice.other());
             setOtherAside(choice);

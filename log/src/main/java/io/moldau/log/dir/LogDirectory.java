@@ -65,6 +65,7 @@ final class LogDirectory implements LogJournal {
     private final @Nullable Closeable lock;
     private final @Nullable LogDirJournal journal;
     private final Map<TopicPartition, LogSummary> found;
+    private final Set<TopicPartition> withoutFolder = new HashSet<>();
     private final CleanerCheckpoint cleaned;
     private final DirectorySpace space;
     private final BadSectors badSectors;
@@ -252,14 +253,20 @@ final class LogDirectory implements LogJournal {
     List<TopicIdPartition> missingFolders() {
         try {
             var names = found.isEmpty() ? Set.<String>of() : new HashSet<>(storage.list(path));
+            found.keySet().stream().filter(it -> !names.contains(it.toString())).forEach(withoutFolder::add);
             return found.entrySet().stream()
-                    .filter(it -> !names.contains(it.getKey().toString()))
+                    .filter(it -> withoutFolder.contains(it.getKey()))
                     .map(it -> identity(it.getKey(), it.getValue()))
                     .toList();
         } catch (IOException e) {
             fail("Listing the partitions failed", e);
             return List.of();
         }
+    }
+
+    /// After [#missingFolders], on the thread that opens the directory.
+    boolean wasFoundWithoutFolder(TopicPartition partition) {
+        return withoutFolder.contains(partition);
     }
 
     /// Whether a log may have been written to since the last call.

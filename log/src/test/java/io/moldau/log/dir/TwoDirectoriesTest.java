@@ -50,6 +50,7 @@ class TwoDirectoriesTest {
     private final SimulatedStorage disk = new SimulatedStorage(time, new Random(1));
     private LogDirs dirs;
     private Uuid topicId = new Uuid(1, 2);
+    private int leaderEpoch = LogFixture.EPOCH;
 
     TwoDirectoriesTest() throws IOException {
         dirs = open();
@@ -172,6 +173,85 @@ class TwoDirectoriesTest {
                 .returns(current, PartitionLog::logDir)
                 .returns(end, PartitionLog::logEndOffset);
         assertThat(next.strays().get(current.equals(FIRST) ? SECOND : FIRST)).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1, 0", "0, 3, 0", "0, 2, 1"})
+    void anOutdatedLogLosesAlthoughItsDirectoryWasUsedLast(int newEpochs, int end, long start) throws IOException {
+        append(0, FIRST);
+        runWithoutTheFirstDirectory();
+        leaderEpoch += newEpochs;
+        for (int i = 1; i < end; i++) {
+            append(0, SECOND);
+        }
+        append(0, SECOND).advanceLogStartOffset(start);
+        dirs.close();
+        dirs = LogDirs.open(List.of(FIRST), disk, time, LogDirsConfig.defaults(new Random(1)), LogMetrics.NONE);
+        dirs.runMarks().registered(7);
+        dirs.close();
+
+        LogDirs next = open();
+
+        assertThat(next.logs()).singleElement().returns(SECOND, PartitionLog::logDir);
+        assertThat(next.strays().get(FIRST)).hasSize(1);
+        assertThat(next.missingFolders()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anOutdatedLogLosesWithoutAComparableRunMark(boolean metadataAccepted) throws IOException {
+        runWithoutTheFirstDirectory();
+        leaderEpoch++;
+        append(0, SECOND);
+        if (metadataAccepted) {
+            // Broker epochs begin again in the accepted history.
+            dirs.runMarks().registered(2);
+        }
+        dirs.close();
+        if (!metadataAccepted) {
+            disk.overwrite(SECOND.resolve(RunMarks.MARK), new byte[40]);
+        }
+
+        assertThat(open().logs()).singleElement().returns(SECOND, PartitionLog::logDir);
+    }
+
+    @Test
+    void deletedRecordsDoNotReturnWithAnOutdatedLog() throws IOException {
+        append(0, FIRST);
+        runWithoutTheFirstDirectory();
+        append(0, SECOND).advanceLogStartOffset(1);
+        dirs.close();
+
+        assertThat(open().logs()).singleElement().returns(SECOND, PartitionLog::logDir);
+    }
+
+    @Test
+    void aCopyWithEarlierRecordsIsNotDeletedAsTheSourceOfAMove() throws IOException {
+        append(0, FIRST);
+        PartitionLog log = append(0, FIRST);
+        assertThat(dirs.moves().finish(preparedMove(log))).isTrue();
+        log.advanceLogStartOffset(1);
+        dirs.close();
+        copy(log, FIRST.resolve("topic-0"));
+
+        assertThat(open().strays().get(FIRST)).hasSize(1);
+    }
+
+    @Test
+    void aFailedLookUpOfAFolderDoesNotGetItsLogDeleted() throws IOException {
+        runWithoutTheFirstDirectory();
+        append(0, SECOND);
+        Path current = append(0, SECOND).directory();
+        dirs.close();
+
+        dirs = open((LogStorage) Proxy.newProxyInstance(
+                LogStorage.class.getClassLoader(),
+                new Class<?>[] {LogStorage.class},
+                (_, method, arguments) -> method.getName().equals("exists") && arguments[0].equals(current)
+                        ? false
+                        : method.invoke(disk, arguments)));
+
+        assertThat(dirs.logs()).singleElement().returns(current, PartitionLog::directory);
     }
 
     @ParameterizedTest
@@ -469,7 +549,7 @@ class TwoDirectoriesTest {
                 .producer(7, (short) 0, (int) log.logEndOffset())
                 .append(time.milliseconds(), new byte[1], new byte[1])
                 .build();
-        log.appendAsLeader(batch, LogFixture.EPOCH, AppendOrigin.CLIENT, time.milliseconds());
+        log.appendAsLeader(batch, leaderEpoch, AppendOrigin.CLIENT, time.milliseconds());
         log.setHighWatermark(log.logEndOffset());
         return log;
     }
