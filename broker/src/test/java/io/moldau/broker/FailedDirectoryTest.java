@@ -21,8 +21,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Future;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -132,6 +134,13 @@ class FailedDirectoryTest {
                         .isEqualTo(partition(controller, it).preferredReplica());
             });
             assertThat(faults.faults()).isEmpty();
+
+            int moved = lost.getFirst();
+            reassign(admin, moved, List.of(1));
+            await(() -> partition(broker, moved).replicas().equals(List.of(1)));
+            reassign(admin, moved, List.of(1, 2));
+            await(() -> partition(controller, moved).isr().contains(2));
+            assertThat(in(broker, good)).contains(moved);
 
             // Without any directory the process ends, which is what its fault handler does.
             storage.breakDown(good);
@@ -248,6 +257,14 @@ class FailedDirectoryTest {
             }
             assertThat(faults.faults()).isEmpty();
         }
+    }
+
+    private static void reassign(Admin admin, int partition, List<Integer> replicas) throws Exception {
+        admin.alterPartitionReassignments(Map.of(
+                        new org.apache.kafka.common.TopicPartition("t", partition),
+                        Optional.of(new NewPartitionReassignment(replicas))))
+                .all()
+                .get();
     }
 
     private static boolean allAssigned(Node node) {

@@ -407,12 +407,27 @@ public final class PartitionRegistry implements AutoCloseable {
     }
 
     void delete(TopicPartition partition) {
-        remove(partition, logs::delete);
+        if (!remove(partition, logs::delete)) {
+            forgetIfInFailedDirectory(partition);
+        }
     }
 
     /// As [#delete], but the files are kept as a stray log.
     void setAside(TopicPartition partition) {
-        remove(partition, logs::setAside);
+        if (!remove(partition, logs::setAside)) {
+            forgetIfInFailedDirectory(partition);
+        }
+    }
+
+    /// Touches no file. If the replica is assigned here again, it gets a new log in a directory that works.
+    private void forgetIfInFailedDirectory(TopicPartition partition) {
+        if (logs.get(partition) instanceof PartitionLog log
+                && logs.directories().stream()
+                        .anyMatch(state -> state instanceof LogDirState.Offline
+                                && state.path().equals(log.logDir()))) {
+            removals.finish(partition);
+            removals.add(partition, () -> removeFiles(partition, logs::setAside));
+        }
     }
 
     /// As [#delete], but the log moves to the trash. Also for a log that no replica has opened.
