@@ -61,6 +61,7 @@ public final class DirectorySpace {
 
     // Guarded by this.
     private boolean ranOut;
+    private boolean reserveFailed;
     private long fullUntilMs = Long.MIN_VALUE;
 
     /// Of a log directory.
@@ -278,10 +279,12 @@ public final class DirectorySpace {
     private long hold(long bytes) throws IOException {
         try {
             reserve.hold(bytes);
+            reserveFailed = false;
             return bytes;
         } catch (IOException e) {
-            LOG.atLevel(state.level() == SpaceLevel.FULL ? Level.DEBUG : Level.WARN)
+            LOG.atLevel(reserveFailed || state.level() == SpaceLevel.FULL ? Level.DEBUG : Level.WARN)
                     .log("No space could be reserved path={} cause=\"{}\"", path, e.getMessage());
+            reserveFailed = true;
             reserve.giveUp();
             return 0;
         }
