@@ -1,6 +1,8 @@
 package io.moldau.broker.lifecycle;
 
+import io.moldau.common.TopicIdPartition;
 import io.moldau.common.Uuid;
+import io.moldau.log.dir.LatestDirectories;
 import io.moldau.log.dir.LogDirs;
 import io.moldau.log.dir.RunMarks;
 import io.moldau.metadata.image.BrokerRegistration;
@@ -9,10 +11,14 @@ import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.loader.LoaderManifest;
 import io.moldau.metadata.image.publisher.MetadataPublisher;
 import io.moldau.metadata.message.BrokerHeartbeatRequest;
+import io.moldau.metadata.message.LatestRun;
 import io.moldau.metadata.message.RegisterBrokerRequest;
 import io.moldau.metadata.message.ReplicaId;
 import io.moldau.metadata.message.RunEvidence;
 import io.moldau.metadata.record.MetadataRecords;
+import java.nio.file.Path;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Gives the controller what it needs to decide whether this broker still has the records that its previous process
 /// acknowledged, and leaves the same evidence for the next process ([RunMarks]).
@@ -27,31 +33,62 @@ public final class DirectoryEvidence implements MetadataPublisher {
     private final int brokerId;
     private final Uuid incarnation;
     private final LogDirs logs;
+    private final @Nullable LatestRun latestRun;
 
     /// @param incarnation this process registers with
-    public DirectoryEvidence(int brokerId, Uuid incarnation, LogDirs logs) {
+    /// @param logs that have just been opened
+    /// @param directoryIds by absolute path
+    public DirectoryEvidence(int brokerId, Uuid incarnation, LogDirs logs, Map<Path, Uuid> directoryIds) {
         this.brokerId = brokerId;
         this.incarnation = incarnation;
         this.logs = logs;
+        this.latestRun = logs.latestDirectories()
+                .filter(latest -> latest.exceptions().size() <= MAX_MISSING)
+                .map(latest -> toMessage(latest, directoryIds))
+                .orElse(null);
     }
 
     public void addTo(RegisterBrokerRequest.Builder registration) {
         RunMarks.Previous previous = logs.runMarks().previous();
         registration
-                .setPreviousRun(RunEvidence.newBuilder()
-                        .setBrokerEpoch(previous.brokerEpoch())
-                        .setSameBoot(previous.sameBoot())
-                        .setSameFiles(previous.sameFiles())
-                        .setWriteCount(previous.writeCount()))
+                .setPreviousRun(toMessage(previous))
                 .setMissingReplicasTruncated(logs.missingFolders().size() > MAX_MISSING);
         if (previous.wasInvalidated()) {
             registration.setAbandonedLeaderEpoch(logs.highestLeaderEpoch());
         }
-        logs.missingFolders().stream()
-                .limit(MAX_MISSING)
-                .forEach(id -> registration.addMissingReplicas(ReplicaId.newBuilder()
-                        .setTopicId(MetadataRecords.id(id.topicId()))
-                        .setPartitionId(id.partition())));
+        if (latestRun != null) {
+            registration.setLatestRun(latestRun);
+        }
+        logs.missingFolders().stream().limit(MAX_MISSING).forEach(id -> registration.addMissingReplicas(toMessage(id)));
+    }
+
+    private static LatestRun toMessage(LatestDirectories latest, Map<Path, Uuid> directoryIds) {
+        var message = LatestRun.newBuilder()
+                .setPreviousBrokerEpoch(latest.previousBrokerEpoch())
+                .setRun(toMessage(latest.previous()));
+        directoryIds.forEach((path, id) -> {
+            if (latest.paths().contains(path)) {
+                message.addLogDirs(MetadataRecords.id(id));
+            }
+        });
+        latest.exceptions().forEach(id -> message.addExceptions(toMessage(id)));
+        return message.build();
+    }
+
+    private static RunEvidence toMessage(RunMarks.Previous previous) {
+        return RunEvidence.newBuilder()
+                .setBrokerEpoch(previous.brokerEpoch())
+                .setSameBoot(previous.sameBoot())
+                .setSameFiles(previous.sameFiles())
+                .setWriteCount(previous.writeCount())
+                .build();
+    }
+
+    private static ReplicaId toMessage(TopicIdPartition id) {
+        return ReplicaId.newBuilder()
+                .setTopicId(MetadataRecords.id(id.topicId()))
+                .setPartitionId(id.partition())
+                .build();
     }
 
     public void addTo(BrokerHeartbeatRequest.Builder heartbeat) {

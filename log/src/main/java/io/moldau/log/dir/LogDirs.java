@@ -31,6 +31,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -299,7 +300,8 @@ public final class LogDirs implements AutoCloseable {
         return missingFolders.contains(new TopicIdPartition(log.topicId(), log.topicPartition()));
     }
 
-    /// The partitions that a directory remembered when it was opened, and whose folder was gone.
+    /// The partitions that a directory remembered when it was opened, and whose folder was gone or has given way to
+    /// another one with later records.
     public Set<TopicIdPartition> missingFolders() {
         return Collections.unmodifiableSet(missingFolders);
     }
@@ -307,6 +309,15 @@ public final class LogDirs implements AutoCloseable {
     /// What the directories record about the process that uses them.
     public RunMarks runMarks() {
         return runMarks;
+    }
+
+    /// To be called before any log is created, moved or removed.
+    public Optional<LatestDirectories> latestDirectories() {
+        return LatestDirectories.find(
+                directories,
+                runMarks,
+                Stream.concat(logs.values().stream(), trash.logs().stream()),
+                moves.interrupted());
     }
 
     /// Which logs are still being made sound after a crash.

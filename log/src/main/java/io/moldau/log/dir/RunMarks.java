@@ -8,7 +8,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +34,8 @@ public final class RunMarks {
     /// order between directories after a power loss.
     private static final long FAILURE_STEP = 1L << 40;
 
+    private static final Previous UNMARKED = new Previous(-1, false, false, 0);
+
     private static final Logger LOG = LoggerFactory.getLogger(RunMarks.class);
 
     /// What the directories recorded when they were opened.
@@ -50,6 +54,7 @@ public final class RunMarks {
 
     private final LogStorage storage;
     private final List<Writer> writers;
+    private final Map<LogDirectory, Previous> byDirectory = new LinkedHashMap<>();
     private final Previous previous;
     private volatile long brokerEpoch = -1;
     private volatile long writeCount;
@@ -61,7 +66,8 @@ public final class RunMarks {
                 .filter(LogDirectory::isOnline)
                 .map(Writer::new)
                 .toList();
-        this.previous = readAll(directories);
+        writers.forEach(writer -> byDirectory.put(writer.directory, readPrevious(writer.directory.path())));
+        this.previous = byDirectory.values().stream().reduce(RunMarks::weaker).orElse(UNMARKED);
     }
 
     /// Makes the next start report the directory as replaced, so that no controller counts its replicas as complete.
@@ -78,6 +84,10 @@ public final class RunMarks {
 
     public Previous previous() {
         return previous;
+    }
+
+    Previous previousIn(LogDirectory directory) {
+        return byDirectory.getOrDefault(directory, UNMARKED);
     }
 
     /// Rises while logs are written to, after the new value has reached every directory that works.
@@ -191,29 +201,26 @@ public final class RunMarks {
         }
     }
 
-    private Previous readAll(List<LogDirectory> directories) {
-        long epoch = Long.MAX_VALUE;
-        long count = Long.MAX_VALUE;
-        boolean sameBoot = !storage.bootId().isEmpty();
-        boolean sameFiles = true;
-        for (var directory : directories) {
-            if (!directory.isOnline()) {
-                continue;
-            }
-            RunMark mark = read(storage, directory.path()).orElse(null);
-            if (mark == null) {
-                sameBoot = false;
-                sameFiles = false;
-                continue;
-            }
-            epoch = Math.min(epoch, mark.brokerEpoch());
-            count = Math.min(count, mark.brokerEpoch() == INVALIDATED ? 0 : mark.writeCount());
-            sameBoot &= mark.bootId().equals(storage.bootId());
-            sameFiles &= hasWitness(directory.path(), mark);
+    private Previous readPrevious(Path directory) {
+        return read(storage, directory)
+                .map(mark -> new Previous(
+                        mark.brokerEpoch(),
+                        !storage.bootId().isEmpty() && mark.bootId().equals(storage.bootId()),
+                        hasWitness(directory, mark),
+                        mark.brokerEpoch() == INVALIDATED ? 0 : mark.writeCount()))
+                .orElse(UNMARKED);
+    }
+
+    private static Previous weaker(Previous one, Previous other) {
+        if (one.equals(UNMARKED) || other.equals(UNMARKED)) {
+            Previous marked = one.equals(UNMARKED) ? other : one;
+            return new Previous(marked.brokerEpoch(), false, false, marked.writeCount());
         }
-        return epoch == Long.MAX_VALUE
-                ? new Previous(-1, false, false, 0)
-                : new Previous(epoch, sameBoot, sameFiles, count);
+        return new Previous(
+                Math.min(one.brokerEpoch(), other.brokerEpoch()),
+                one.sameBoot() && other.sameBoot(),
+                one.sameFiles() && other.sameFiles(),
+                Math.min(one.writeCount(), other.writeCount()));
     }
 
     /// The broker epoch of the last process that used this directory, -1 if it is unknown.

@@ -85,7 +85,7 @@ public final class StorageComponent implements Component {
                 metrics,
                 node.tasks().recovery());
         this.incarnation = Uuid.random(platform.random());
-        this.evidence = new DirectoryEvidence(node.nodeId(), incarnation, logDirs);
+        this.evidence = new DirectoryEvidence(node.nodeId(), incarnation, logDirs, directoryIds);
         this.registrar = new BrokerRegistrar(
                 node.settings().timing(),
                 platform.controller(),

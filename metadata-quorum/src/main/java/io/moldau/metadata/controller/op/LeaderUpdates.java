@@ -70,19 +70,21 @@ final class LeaderUpdates {
     /// acknowledged it is no eligible leader either (KIP-966). Partitions of which it has the only replica stay
     /// with it, because what it has is all there is; in a new leader epoch unless everything was closed cleanly.
     static List<MetadataRecord> brokerRestarted(
-            MetadataImage image, int brokerId, PreviousRun previous, ControllerSettings settings) {
+            MetadataImage image, int brokerId, PreviousRun ofBroker, ControllerSettings settings) {
         IntPredicate active = activeBut(image, brokerId);
         var rules = new TopicRules(image, settings);
         var records = new ArrayList<MetadataRecord>();
         for (TopicImage topic : image.topics().topics()) {
             PartitionRules topicRules = rules.of(topic.name());
-            // Without eligible leaders, a broker that cannot report its logs would never be elected again.
-            boolean kept = previous.keptRecords(rules.isFlushed(topic.name()))
-                    || (previous.end() == PreviousRun.End.UNKNOWN && !topicRules.eligibleLeaders());
+            boolean flushed = rules.isFlushed(topic.name());
             topic.partitions().forEach((id, partition) -> {
                 if (!partition.replicas().contains(brokerId)) {
                     return;
                 }
+                PreviousRun previous = ofBroker.forReplica(brokerId, topic.id(), id, partition);
+                // Without eligible leaders, a broker that cannot report its logs would never be elected again.
+                boolean kept = previous.keptRecords(flushed)
+                        || (previous.end() == PreviousRun.End.UNKNOWN && !topicRules.eligibleLeaders());
                 boolean emptied = previous.lacksFiles(brokerId, topic.id(), id, partition);
                 if (isSole(partition, brokerId)) {
                     if (partition.leader() == brokerId && (emptied || previous.end() != PreviousRun.End.CLEAN)) {
@@ -109,15 +111,16 @@ final class LeaderUpdates {
         // A replica in the trash misses nothing while its broker is away, so it stays in sync unless it lost records.
         for (TrashedTopic trashed : image.trash().oldestFirst()) {
             PartitionRules topicRules = rules.of(trashed.settings());
-            boolean kept = previous.keptRecords(rules.isFlushed(trashed.settings()));
+            boolean flushed = rules.isFlushed(trashed.settings());
             trashed.topic().partitions().forEach((id, partition) -> {
                 if (isSole(partition, brokerId) || !isCountedOn(partition, brokerId)) {
                     return;
                 }
+                PreviousRun previous = ofBroker.forReplica(brokerId, trashed.id(), id, partition);
                 var change = new PartitionChange(partition, trashed.id(), id, active, topicRules);
                 if (previous.lacksFiles(brokerId, trashed.id(), id, partition)) {
                     change.emptied(brokerId).build().ifPresent(records::add);
-                } else if (!kept) {
+                } else if (!previous.keptRecords(flushed)) {
                     change.lost(brokerId).build().ifPresent(records::add);
                 }
             });

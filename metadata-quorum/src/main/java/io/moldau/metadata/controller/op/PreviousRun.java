@@ -2,7 +2,9 @@ package io.moldau.metadata.controller.op;
 
 import io.moldau.common.Uuid;
 import io.moldau.metadata.image.BrokerRegistration;
+import io.moldau.metadata.message.LatestRun;
 import io.moldau.metadata.message.RegisterBrokerRequest;
+import io.moldau.metadata.message.ReplicaId;
 import io.moldau.metadata.message.RunEvidence;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.record.MetadataRecords;
@@ -13,10 +15,17 @@ import org.jspecify.annotations.Nullable;
 
 /// What a registering broker still has of the records that the previously registered process acknowledged.
 ///
+/// @param end by the directory with the weakest evidence
 /// @param directories the log directories it registers with
 /// @param hasAllDirectories whether none of the previous registration's is missing
 /// @param missing partitions whose folder is gone from a directory that is still there
-record PreviousRun(End end, List<Uuid> directories, boolean hasAllDirectories, Set<Replica> missing) {
+/// @param latest null if `end` holds for all directories
+record PreviousRun(
+        End end,
+        List<Uuid> directories,
+        boolean hasAllDirectories,
+        Set<Replica> missing,
+        @Nullable Latest latest) {
 
     /// How the previous process ended.
     enum End {
@@ -34,6 +43,11 @@ record PreviousRun(End end, List<Uuid> directories, boolean hasAllDirectories, S
 
     record Replica(Uuid topicId, int partition) {}
 
+    /// How the previous process left those of its directories that have the latest evidence.
+    ///
+    /// @param exceptions replicas whose log may be in another directory than the metadata says
+    record Latest(End end, List<Uuid> directories, Set<Replica> exceptions) {}
+
     /// @param existing the registration that is being replaced, null if there is none
     /// @param heardWriteCount the highest write count in that registration's heartbeats, 0 if none is known
     static PreviousRun of(@Nullable BrokerRegistration existing, RegisterBrokerRequest request, long heardWriteCount) {
@@ -46,23 +60,48 @@ record PreviousRun(End end, List<Uuid> directories, boolean hasAllDirectories, S
                 end(existing, request, heardWriteCount),
                 directories,
                 hasAll,
-                request.getMissingReplicasList().stream()
-                        .map(it -> new Replica(MetadataRecords.uuid(it.getTopicId()), it.getPartitionId()))
-                        .collect(Collectors.toUnmodifiableSet()));
+                replicas(request.getMissingReplicasList()),
+                latest(existing, request, heardWriteCount));
+    }
+
+    private static Set<Replica> replicas(List<ReplicaId> ids) {
+        return ids.stream()
+                .map(it -> new Replica(MetadataRecords.uuid(it.getTopicId()), it.getPartitionId()))
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    private static @Nullable Latest latest(
+            @Nullable BrokerRegistration existing, RegisterBrokerRequest request, long heardWriteCount) {
+        if (existing == null || !request.hasLatestRun() || request.getMissingReplicasTruncated()) {
+            return null;
+        }
+        LatestRun latest = request.getLatestRun();
+        return new Latest(
+                end(existing, latest.getPreviousBrokerEpoch(), latest.getRun(), heardWriteCount),
+                MetadataRecords.uuids(latest.getLogDirsList()).stream()
+                        .filter(directory -> !directory.equals(Uuid.ZERO)
+                                && existing.logDirs().contains(directory))
+                        .toList(),
+                replicas(latest.getExceptionsList()));
     }
 
     private static End end(@Nullable BrokerRegistration existing, RegisterBrokerRequest request, long heardWriteCount) {
         if (request.getMissingReplicasTruncated()) {
             return End.REPLACED;
         }
-        if (existing != null && request.getPreviousBrokerEpoch() == existing.epoch()) {
+        RunEvidence run = request.hasPreviousRun() ? request.getPreviousRun() : null;
+        return end(existing, request.getPreviousBrokerEpoch(), run, heardWriteCount);
+    }
+
+    private static End end(
+            @Nullable BrokerRegistration existing, long cleanEpoch, @Nullable RunEvidence run, long heardWriteCount) {
+        if (existing != null && cleanEpoch == existing.epoch()) {
             return End.CLEAN;
         }
-        if (!request.hasPreviousRun()) {
+        if (run == null) {
             return End.UNKNOWN;
         }
-        RunEvidence run = request.getPreviousRun();
-        if (existing == null || request.getPreviousBrokerEpoch() >= 0) {
+        if (existing == null || cleanEpoch >= 0) {
             return End.REPLACED;
         }
         if (run.getBrokerEpoch() < 0) {
@@ -75,6 +114,16 @@ record PreviousRun(End end, List<Uuid> directories, boolean hasAllDirectories, S
             return End.MACHINE_FAILED;
         }
         return run.getSameFiles() && run.getWriteCount() >= heardWriteCount ? End.KILLED : End.REPLACED;
+    }
+
+    /// The same with the evidence that applies to one replica of the broker.
+    PreviousRun forReplica(int brokerId, Uuid topicId, int partitionId, PartitionRegistration partition) {
+        if (latest == null
+                || !latest.directories().contains(partition.directory(brokerId))
+                || latest.exceptions().contains(new Replica(topicId, partitionId))) {
+            return this;
+        }
+        return new PreviousRun(latest.end(), directories, hasAllDirectories, missing, null);
     }
 
     /// Whether the files of the broker's replica are gone, or older than what the previous process left.

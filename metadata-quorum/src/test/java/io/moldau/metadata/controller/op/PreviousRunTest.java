@@ -7,6 +7,7 @@ import io.moldau.metadata.controller.BrokerProcesses;
 import io.moldau.metadata.controller.ControllerSettings;
 import io.moldau.metadata.controller.TestImages;
 import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.message.LatestRun;
 import io.moldau.metadata.message.RegisterBrokerRequest;
 import io.moldau.metadata.message.ReplicaId;
 import io.moldau.metadata.message.RunEvidence;
@@ -106,6 +107,42 @@ class PreviousRunTest {
         var request =
                 with(RunEvidence.newBuilder().setBrokerEpoch(-1)).setLogDirs(0, MetadataRecords.id(new Uuid(61, 0)));
         assertThat(standings(request)).containsOnly(Standing.NONE);
+    }
+
+    private static LatestRun.Builder latest(RunEvidence.Builder evidence) {
+        return LatestRun.newBuilder()
+                .addLogDirs(MetadataRecords.id(new Uuid(60, 0)))
+                .setPreviousBrokerEpoch(-1)
+                .setRun(evidence);
+    }
+
+    private static RegisterBrokerRequest.Builder besideAnOldDisk(LatestRun.Builder latest) {
+        return with(killed().setBrokerEpoch(EPOCH - 1))
+                .addLogDirs(MetadataRecords.id(new Uuid(61, 0)))
+                .setLatestRun(latest);
+    }
+
+    @Test
+    void aDirectoryIsJudgedByItsOwnEvidence() {
+        assertThat(standings(besideAnOldDisk(latest(killed())))).containsOnly(Standing.ELIGIBLE);
+        assertThat(standings(besideAnOldDisk(latest(killed().setSameBoot(false)).setPreviousBrokerEpoch(EPOCH))))
+                .containsOnly(Standing.ELIGIBLE);
+        assertThat(standings(besideAnOldDisk(latest(killed().setSameBoot(false)))))
+                .containsOnly(Standing.LAST_KNOWN_LEADER);
+        assertThat(standings(besideAnOldDisk(latest(killed().setWriteCount(WRITE_COUNT - 1)))))
+                .containsOnly(Standing.NONE);
+    }
+
+    @Test
+    void theEvidenceOfADirectoryCoversOnlyTheReplicasThatAreKnownToBeThere() {
+        var moving =
+                ReplicaId.newBuilder().setTopicId(MetadataRecords.id(TOPIC)).setPartitionId(1);
+        assertThat(standings(besideAnOldDisk(latest(killed()).addExceptions(moving))))
+                .containsExactly(Standing.ELIGIBLE, Standing.NONE);
+        assertThat(standings(besideAnOldDisk(latest(killed()).setLogDirs(0, MetadataRecords.id(new Uuid(61, 0))))))
+                .containsOnly(Standing.NONE);
+        assertThat(standings(besideAnOldDisk(latest(killed())).setMissingReplicasTruncated(true)))
+                .containsOnly(Standing.NONE);
     }
 
     @Test

@@ -92,7 +92,7 @@ class TrashCallsTest {
     }
 
     private void restart(int broker, PreviousRun.End end) {
-        var previous = new PreviousRun(end, List.of(new Uuid(60, broker)), true, Set.of());
+        var previous = new PreviousRun(end, List.of(new Uuid(60, broker)), true, Set.of(), null);
         apply(LeaderUpdates.brokerRestarted(image, broker, previous, SETTINGS));
     }
 

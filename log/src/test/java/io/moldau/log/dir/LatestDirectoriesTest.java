@@ -1,0 +1,91 @@
+package io.moldau.log.dir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.common.TopicIdPartition;
+import io.moldau.common.TopicPartition;
+import io.moldau.common.Uuid;
+import io.moldau.log.LogConfig;
+import io.moldau.log.LogMetrics;
+import io.moldau.log.PartitionLog;
+import io.moldau.log.storage.SimulatedStorage;
+import io.moldau.testing.MockTime;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+class LatestDirectoriesTest {
+
+    private static final Path FIRST = Path.of("/first");
+    private static final Path SECOND = Path.of("/second");
+    private static final Path ADDED = Path.of("/added");
+
+    private final MockTime time = new MockTime();
+    private final SimulatedStorage disk = new SimulatedStorage(time, new Random(1));
+
+    @Test
+    void directoriesThatAgreeNeedNoEvidenceOfTheirOwn() throws IOException {
+        run(5, FIRST, SECOND).close(5);
+
+        assertThat(open(FIRST, SECOND).latestDirectories()).isEmpty();
+    }
+
+    @Test
+    void aNewDirectoryDoesNotHideACleanStop() throws IOException {
+        run(5, FIRST, SECOND).close(5);
+
+        LatestDirectories latest =
+                open(ADDED, FIRST, SECOND).latestDirectories().orElseThrow();
+
+        assertThat(latest.paths()).containsExactly(FIRST, SECOND);
+        assertThat(latest.previousBrokerEpoch()).isEqualTo(5);
+        assertThat(latest.exceptions()).isEmpty();
+    }
+
+    @Test
+    void theLogsOfAReturningDirectoryAndMovingLogsAreExceptions() throws IOException {
+        LogDirs dirs = run(5, FIRST, SECOND, ADDED);
+        create(dirs, 0, FIRST);
+        create(dirs, 1, ADDED);
+        dirs.trash().add(create(dirs, 2, ADDED).topicPartition());
+        dirs.close(5);
+        dirs = run(6, FIRST, SECOND);
+        dirs.moves().begin(create(dirs, 3, FIRST), SECOND);
+        disk.killProcess();
+
+        LatestDirectories latest =
+                open(FIRST, SECOND, ADDED).latestDirectories().orElseThrow();
+
+        assertThat(latest.paths()).containsExactly(FIRST, SECOND);
+        assertThat(latest.previous()).isEqualTo(new RunMarks.Previous(6, true, true, 1));
+        assertThat(latest.exceptions()).extracting(TopicIdPartition::partition).containsExactlyInAnyOrder(1, 2, 3);
+    }
+
+    @Test
+    void aDirectoryThatWasNotAcceptedProvesNothing() throws IOException {
+        run(5, FIRST, SECOND).close(5);
+        RunMarks.invalidate(disk, FIRST);
+
+        assertThat(open(FIRST, SECOND).latestDirectories()).isEmpty();
+    }
+
+    private static PartitionLog create(LogDirs dirs, int number, Path directory) {
+        var partition = new TopicIdPartition(new Uuid(1, 2), new TopicPartition("topic", number));
+        dirs.prefer(partition.topicPartition(), directory);
+        PartitionLog log = dirs.getOrCreate(partition, LogConfig.DEFAULTS);
+        log.truncateFullyAndStartAt(1);
+        return log;
+    }
+
+    private LogDirs run(long brokerEpoch, Path... directories) throws IOException {
+        LogDirs dirs = open(directories);
+        dirs.runMarks().registered(brokerEpoch);
+        return dirs;
+    }
+
+    private LogDirs open(Path... directories) throws IOException {
+        return LogDirs.open(List.of(directories), disk, time, LogDirsConfig.defaults(new Random(1)), LogMetrics.NONE);
+    }
+}
