@@ -446,7 +446,7 @@ final class LogHome {
         // Set first, so that a reader that misses a file knows why without the lock.
         renamedAway = true;
         // Not by hasDirectory: a folder that has lost its partition.metadata may still have records.
-        if (!storage.exists(from.directory())) {
+        if (!storage.existsOrThrow(from.directory())) {
             return null;
         }
         var target = from.logDir().resolve(newName);

@@ -28,7 +28,7 @@ public final class LogMoves {
     /// @throws IOException if the file cannot be read, or holds no number
     public static long number(LogStorage storage, Path directory) throws IOException {
         var file = directory.resolve(FILE_NAME);
-        if (!storage.exists(file)) {
+        if (!storage.existsOrThrow(file)) {
             return 0;
         }
         var text = new String(storage.readAll(file), StandardCharsets.US_ASCII).strip();

@@ -95,7 +95,7 @@ final class LogTruncation {
         var storage = environment.storage();
         boolean kept = offset > 0
                 && offset == content.state().view().localLogStartOffset()
-                && storage.exists(home.snapshot(offset));
+                && storage.existsOrThrow(home.snapshot(offset));
         return kept ? home.readDerived(home.snapshot(offset)) : NO_SNAPSHOT;
     }
 

@@ -180,7 +180,7 @@ final class LogDirJournal {
     /// of another directory is not believed.
     private static String directoryId(LogStorage storage, Path logDir) throws IOException {
         var file = logDir.resolve("meta.properties");
-        if (!storage.exists(file)) {
+        if (!storage.existsOrThrow(file)) {
             return "";
         }
         var prefix = "directory.id=";
@@ -420,7 +420,7 @@ final class LogDirJournal {
     }
 
     /// A crash during a move into or out of the trash leaves two entries for one folder. Drops the one without it.
-    synchronized void finishRenames() {
+    synchronized void finishRenames() throws IOException {
         if (logs.keySet().stream().allMatch(name -> TrashNames.topicId(name.topic()) == null)) {
             return;
         }
@@ -430,9 +430,9 @@ final class LogDirJournal {
             if (twin.equals(name) || !logs.containsKey(twin)) {
                 continue;
             }
-            if (!storage.exists(logDir.resolve(twin.toString()))) {
+            if (!storage.existsOrThrow(logDir.resolve(twin.toString()))) {
                 logs.remove(twin);
-            } else if (!storage.exists(logDir.resolve(name.toString()))) {
+            } else if (!storage.existsOrThrow(logDir.resolve(name.toString()))) {
                 logs.remove(name);
             }
         }

@@ -196,7 +196,7 @@ public final class LogDirMoves {
         var owner = directories.at(LogStorage.parent(vacated.directory()));
         try {
             vacated.journal().forget(log);
-            if (storage.exists(vacated.directory())) {
+            if (storage.existsOrThrow(vacated.directory())) {
                 var renamed = owner.path().resolve(LogDirectory.deletionName(partition, Uuid.random(random)));
                 storage.rename(vacated.directory(), renamed);
                 storage.syncDirectory(owner.path());

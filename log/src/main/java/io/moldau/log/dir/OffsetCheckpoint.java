@@ -36,7 +36,7 @@ public final class OffsetCheckpoint {
 
     /// What a file says; nothing if it is missing or damaged.
     public static Map<TopicPartition, Long> read(LogStorage storage, Path file) throws IOException {
-        if (!storage.exists(file)) {
+        if (!storage.existsOrThrow(file)) {
             return Map.of();
         }
         var lines = new String(storage.readAll(file), StandardCharsets.UTF_8)

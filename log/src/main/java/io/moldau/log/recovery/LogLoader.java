@@ -164,7 +164,7 @@ public final class LogLoader {
         }
         var epochsInFile = epochRecovery.readEpochs();
         rebuildIfSkippedTransactionIsRepaired();
-        abortedAreKnown = !storage.exists(directory.resolve(REBUILD_MARKER))
+        abortedAreKnown = !storage.existsOrThrow(directory.resolve(REBUILD_MARKER))
                 && new AbortCheck(storage, segments, known, scratch).indexesAreIntact();
         if (!abortedAreKnown) {
             storage.replace(directory.resolve(REBUILD_MARKER), new byte[0], true);

@@ -28,7 +28,7 @@ public enum OffsetFile {
     /// directory's stamp excludes a newer release's files.
     public long read(LogStorage storage, Path directory) throws IOException {
         Path file = directory.resolve(fileName);
-        if (!storage.exists(file)) {
+        if (!storage.existsOrThrow(file)) {
             return 0;
         }
         var text = new String(storage.readAll(file), StandardCharsets.US_ASCII);

@@ -41,7 +41,7 @@ public final class PartitionMetadataFile {
     /// The topic's id, [Uuid#ZERO] if there is no readable file.
     public static Uuid read(LogStorage storage, Path directory) throws IOException {
         var path = directory.resolve(FILE_NAME);
-        var id = storage.exists(path) ? parse(storage.readAll(path)) : null;
+        var id = storage.existsOrThrow(path) ? parse(storage.readAll(path)) : null;
         return id == null ? Uuid.ZERO : id;
     }
 

@@ -70,7 +70,7 @@ public final class SkippedRangeFile {
     static @Nullable Range read(LogStorage storage, Path directory, long startOffset, long endOffset)
             throws IOException {
         Path file = directory.resolve(NAME);
-        if (!storage.exists(file)) {
+        if (!storage.existsOrThrow(file)) {
             return null;
         }
         var content = ByteBuffer.wrap(storage.readAll(file));

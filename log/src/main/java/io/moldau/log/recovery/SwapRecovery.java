@@ -86,7 +86,7 @@ final class SwapRecovery {
         }
         for (var kind : SegmentFiles.INDEXES) {
             var from = SegmentFiles.path(directory, base, kind + SegmentFiles.SWAP);
-            if (storage.exists(from)) {
+            if (storage.existsOrThrow(from)) {
                 storage.rename(from, SegmentFiles.path(directory, base, kind));
             }
         }

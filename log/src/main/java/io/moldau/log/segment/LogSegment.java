@@ -211,7 +211,7 @@ public final class LogSegment {
 
     private void renameFile(String kind, String newSuffix) throws IOException {
         var from = SegmentFiles.path(directory, baseOffset, kind + suffix);
-        if (storage.exists(from)) {
+        if (storage.existsOrThrow(from)) {
             storage.rename(from, SegmentFiles.path(directory, baseOffset, kind + newSuffix));
         }
     }

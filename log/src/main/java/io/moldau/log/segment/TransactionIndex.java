@@ -255,7 +255,7 @@ public final class TransactionIndex {
 
     private AbortSummary summarizeFile() throws IOException {
         var summary = AbortSummary.EMPTY;
-        if (!storage.exists(path)) {
+        if (!storage.existsOrThrow(path)) {
             return summary;
         }
         try (var source = storage.open(path, LogStorage.Access.READ)) {
@@ -363,7 +363,7 @@ public final class TransactionIndex {
 
     /// Forgets everything, whatever the file holds.
     synchronized void reset() throws IOException {
-        if (storage.exists(path)) {
+        if (storage.existsOrThrow(path)) {
             openFile().truncate(0);
             unforced = true;
         }
@@ -371,7 +371,7 @@ public final class TransactionIndex {
     }
 
     public void force() throws IOException {
-        if (unforced && storage.exists(path)) {
+        if (unforced && storage.existsOrThrow(path)) {
             // First, so that what is written meanwhile is not taken for forced.
             unforced = false;
             try {

@@ -38,7 +38,15 @@ public interface LogStorage {
         return open(path, Access.CREATE);
     }
 
+    /// Also false if the look-up fails.
     boolean exists(Path path);
+
+    /// [#exists] for a caller that takes a missing file as evidence, for example that no transaction was aborted.
+    ///
+    /// @throws IOException if the look-up fails
+    default boolean existsOrThrow(Path path) throws IOException {
+        return exists(path);
+    }
 
     boolean isDirectory(Path path);
 

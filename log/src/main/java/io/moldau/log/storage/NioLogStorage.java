@@ -85,6 +85,18 @@ public final class NioLogStorage implements LogStorage {
     }
 
     @Override
+    public boolean existsOrThrow(Path path) throws IOException {
+        try {
+            Files.readAttributes(path, BasicFileAttributes.class);
+            return true;
+        } catch (NoSuchFileException _) {
+            return false;
+        } catch (IOException e) {
+            throw new DiskException(path, "stat", e);
+        }
+    }
+
+    @Override
     public boolean isDirectory(Path path) {
         return Files.isDirectory(path);
     }
