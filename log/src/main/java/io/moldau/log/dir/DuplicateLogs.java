@@ -144,9 +144,24 @@ final class DuplicateLogs {
                         earlier,
                         later,
                         () -> earlier.topicId().equals(later.topicId())
-                                && earlier.logStartOffset() >= later.logStartOffset()
+                                && (earlier.logStartOffset() >= later.logStartOffset() || mayHaveCrashed(earlier))
                                 && earlier.logEndOffset() <= later.logEndOffset()
                                 && lastEpoch(earlier) <= lastEpoch(later));
+    }
+
+    /// The source of an interrupted move can lose its log start. After a clean stop, someone has put the folder there.
+    private boolean mayHaveCrashed(PartitionLog log) {
+        return directoryAt.apply(log.logDir()).previousBrokerEpoch() < 0;
+    }
+
+    /// Whether the last record of the other log is in this one too.
+    boolean continues(PartitionLog log, PartitionLog other) {
+        return holdsOnceOpen(
+                log,
+                other,
+                () -> other.logEndOffset() == 0
+                        || (log.logEndOffset() >= other.logEndOffset()
+                                && log.epochForOffset(other.logEndOffset() - 1) == lastEpoch(other)));
     }
 
     boolean isNotBehind(PartitionLog log, PartitionLog other) {

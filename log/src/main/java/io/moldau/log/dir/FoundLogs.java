@@ -40,7 +40,7 @@ final class FoundLogs {
     private final Set<PartitionLog> displaced = new LinkedHashSet<>();
 
     /// @param logs receives the logs
-    /// @param missingFolders loses the entries that are no loss, and gains partitions whose last used log is retired
+    /// @param missingFolders loses the entries that are no loss, and gains partitions whose two logs diverge
     FoundLogs(
             LogStorage storage,
             LogTrash.Owner directories,
@@ -59,7 +59,7 @@ final class FoundLogs {
         }
         Choice choice = duplicates.choose(first, log);
         logs.put(log.topicPartition(), choice.current());
-        if (choice.evidence() == Evidence.RECORDS) {
+        if (choice.evidence() == Evidence.RECORDS && !duplicates.continues(choice.current(), choice.other())) {
             // Its later records may be ones that the other log had truncated, so it is not known to be complete.
             missingFolders.add(idOf(log));
         }

@@ -93,10 +93,11 @@ class TwoDirectoriesTest {
     }
 
     @Test
-    void aKillInAMoveLeavesNoMissingFolder() throws IOException {
+    void aKillInAMoveLeavesNoMissingFolderAndNoStray() throws IOException {
         boolean killed = true;
         for (int step = 1; killed; step++) {
             var machine = new TwoDirectoriesTest();
+            machine.append(0, FIRST).advanceLogStartOffset(1);
             FutureLog copy = machine.preparedMove(machine.append(0, FIRST));
             machine.disk.crashAt(step);
             Throwable failure = catchThrowable(() -> machine.dirs.moves().finish(copy));
@@ -107,7 +108,8 @@ class TwoDirectoriesTest {
             LogDirs next = machine.open();
 
             assertThat(next.missingFolders()).isEmpty();
-            assertThat(next.logs()).singleElement().matches(log -> log.logEndOffset() == 1);
+            assertThat(next.strays().values()).allMatch(List::isEmpty);
+            assertThat(next.logs()).singleElement().matches(log -> log.logEndOffset() == 2);
         }
     }
 
@@ -194,7 +196,7 @@ class TwoDirectoriesTest {
 
         assertThat(next.logs()).singleElement().returns(SECOND, PartitionLog::logDir);
         assertThat(next.strays().get(FIRST)).hasSize(1);
-        assertThat(next.missingFolders()).hasSize(1);
+        assertThat(next.missingFolders()).as("only if they diverge").hasSize(newEpochs);
     }
 
     @ParameterizedTest
@@ -231,7 +233,7 @@ class TwoDirectoriesTest {
         PartitionLog log = append(0, FIRST);
         assertThat(dirs.moves().finish(preparedMove(log))).isTrue();
         log.advanceLogStartOffset(1);
-        dirs.close();
+        dirs.close(5);
         copy(log, FIRST.resolve("topic-0"));
 
         assertThat(open().strays().get(FIRST)).hasSize(1);
