@@ -175,6 +175,10 @@ public final class DirectoryAssignments implements MetadataPublisher, AutoClosea
         }
     }
 
+    boolean isArriving(TopicPartition partition, Path directory) {
+        return directory.equals(arriving.get(partition));
+    }
+
     /// The replica is where its log is.
     void settled(TopicPartition partition) {
         if (arriving.remove(partition) != null) {

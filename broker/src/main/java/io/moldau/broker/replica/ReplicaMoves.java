@@ -236,7 +236,8 @@ public final class ReplicaMoves {
     }
 
     private long go(FutureLog copy, TopicPartition partition, ByteBuffer buffer) {
-        if (throttle.isExceeded()) {
+        // From the announcement to the swap the metadata names the wrong directory, so nothing may prolong that time.
+        if (throttle.isExceeded() && !assignments.isArriving(partition, copy.logDir())) {
             return Math.max(SOON_NANOS, throttle.openNanos() - time.nanoseconds());
         }
         int done = step(copy, buffer);
@@ -248,7 +249,9 @@ public final class ReplicaMoves {
             return 0;
         }
         if (!isAnnounced(partition, copy.logDir())) {
-            assignments.arriving(partition, copy.logDir());
+            if (done == 0 || !throttle.isExceeded()) {
+                assignments.arriving(partition, copy.logDir());
+            }
             return SOON_NANOS;
         }
         copy.prepare();

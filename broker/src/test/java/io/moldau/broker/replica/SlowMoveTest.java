@@ -13,6 +13,7 @@ import io.moldau.log.LogFixture;
 import io.moldau.log.LogMetrics;
 import io.moldau.log.dir.LogDirs;
 import io.moldau.log.dir.LogDirsConfig;
+import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.log.storage.StalledFsyncs;
 import io.moldau.metadata.channel.NodeToController;
 import io.moldau.metadata.image.MetadataImage;
@@ -80,6 +81,55 @@ class SlowMoveTest {
         assertThat(faults.faults()).isEmpty();
     }
 
+    /// Until the swap, the controller would count on a directory that does not have the log.
+    @Test
+    void aThrottledMoveIsAnnouncedOnlyWhenItCanFinish() throws Exception {
+        var time = new MockTime();
+        var faults = new FaultHandler.Recording();
+        var directories = List.of(Path.of("/a"), Path.of("/b"));
+        var config = LogDirsConfig.defaults(new Random(1));
+        var tails = new TailCache(new HeapMemory(), 1 << 20, 1 << 16);
+        var id = new TopicPartition("t", 0);
+        try (var logs = LogDirs.open(
+                        directories, new SimulatedStorage(time, new Random(1)), time, config, LogMetrics.NONE);
+                var partitions = new PartitionRegistry(1, logs, () -> MetadataImage.EMPTY, time, tails, faults)) {
+            logs.prefer(id, directories.getFirst());
+            partitions.becomeLeader(
+                    new TopicIdPartition(new Uuid(1, 1), id), ledHere(), new TopicSettings(LogConfig.DEFAULTS, 1));
+            Runnable append = () -> partitions
+                    .online(id)
+                    .appendAsLeader(
+                            HeapRecords.of(new BatchBuilder()
+                                    .append(1, null, new byte[50_000])
+                                    .build()),
+                            AppendTerms.CLIENT_LEADER,
+                            _ -> {});
+            var throttle = new ReplicationThrottle(time::nanoseconds, 11, TimeUnit.SECONDS.toNanos(1));
+            throttle.limit(10);
+            Path target = directories.getLast();
+            var assignments = assignments(partitions, time, faults);
+            var moves = new ReplicaMoves(logs, partitions, assignments, Map.of(target, new Uuid(2, 2)), throttle, time);
+            append.run();
+            moves.move(id, target.toString());
+            FutureLog copy = moves.underWay().iterator().next();
+            var buffer = ByteBuffer.allocate(4096);
+
+            moves.work(copy, buffer);
+            assertThat(assignments.isArriving(id, target)).isFalse();
+
+            time.advanceMillis(TimeUnit.HOURS.toMillis(2));
+            moves.work(copy, buffer);
+            assertThat(assignments.isArriving(id, target)).isTrue();
+
+            for (int i = 0; i < 2; i++) {
+                append.run();
+                moves.work(copy, buffer);
+                assertThat(copy.offsetLag()).isZero();
+            }
+        }
+        assertThat(faults.faults()).isEmpty();
+    }
+
     private static PartitionRegistration ledHere() {
         List<Integer> none = List.of();
         return new PartitionRegistration(
@@ -98,11 +148,21 @@ class SlowMoveTest {
 
     /// The directories have no ids, so no controller is asked.
     private static ReplicaMoves moves(LogDirs logs, PartitionRegistry partitions, MockTime time, FaultHandler faults) {
+        return new ReplicaMoves(
+                logs,
+                partitions,
+                assignments(partitions, time, faults),
+                Map.of(),
+                ReplicationThrottle.unlimited(),
+                time);
+    }
+
+    private static DirectoryAssignments assignments(PartitionRegistry partitions, MockTime time, FaultHandler faults) {
         var controller = (NodeToController) Proxy.newProxyInstance(
                 SlowMoveTest.class.getClassLoader(), new Class<?>[] {NodeToController.class}, (_, method, _) -> {
                     throw new UnsupportedOperationException(method.getName());
                 });
-        var assignments = new DirectoryAssignments(
+        return new DirectoryAssignments(
                 partitions,
                 Map.of(),
                 () -> 1,
@@ -111,6 +171,5 @@ class SlowMoveTest {
                 new HashedWheelTimer(0, () -> {}),
                 Runnable::run,
                 faults);
-        return new ReplicaMoves(logs, partitions, assignments, Map.of(), ReplicationThrottle.unlimited(), time);
     }
 }
