@@ -15,8 +15,10 @@ import io.moldau.metadata.message.LatestRun;
 import io.moldau.metadata.message.RegisterBrokerRequest;
 import io.moldau.metadata.message.ReplicaId;
 import io.moldau.metadata.message.RunEvidence;
+import io.moldau.metadata.message.TopicReplicas;
 import io.moldau.metadata.record.MetadataRecords;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,9 @@ public final class DirectoryEvidence implements MetadataPublisher {
 
     /// About 250 kB of a registration. With more, every replica of the broker counts as lost.
     private static final int MAX_MISSING = 10_000;
+
+    /// About 300 kB, and up to three bytes for each further partition. The weakest evidence counts for the rest.
+    private static final int MAX_LISTED_TOPICS = 10_000;
 
     private final int brokerId;
     private final Uuid incarnation;
@@ -43,7 +48,6 @@ public final class DirectoryEvidence implements MetadataPublisher {
         this.incarnation = incarnation;
         this.logs = logs;
         this.latestRun = logs.latestDirectories()
-                .filter(latest -> latest.exceptions().size() <= MAX_MISSING)
                 .map(latest -> toMessage(latest, directoryIds))
                 .orElse(null);
     }
@@ -65,13 +69,20 @@ public final class DirectoryEvidence implements MetadataPublisher {
     private static LatestRun toMessage(LatestDirectories latest, Map<Path, Uuid> directoryIds) {
         var message = LatestRun.newBuilder()
                 .setPreviousBrokerEpoch(latest.previousBrokerEpoch())
-                .setRun(toMessage(latest.previous()));
+                .setRun(toMessage(latest.previous()))
+                .setOthersAreEmpty(latest.othersAreEmpty());
         directoryIds.forEach((path, id) -> {
             if (latest.paths().contains(path)) {
                 message.addLogDirs(MetadataRecords.id(id));
             }
         });
-        latest.exceptions().forEach(id -> message.addExceptions(toMessage(id)));
+        var topics = new LinkedHashMap<Uuid, TopicReplicas.Builder>();
+        for (TopicIdPartition id : latest.replicas()) {
+            topics.computeIfAbsent(
+                            id.topicId(), it -> TopicReplicas.newBuilder().setTopicId(MetadataRecords.id(it)))
+                    .addPartitionIds(id.partition());
+        }
+        topics.values().stream().limit(MAX_LISTED_TOPICS).forEach(message::addReplicas);
         return message.build();
     }
 

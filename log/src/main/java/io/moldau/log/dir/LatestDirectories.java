@@ -4,20 +4,23 @@ import io.moldau.common.TopicIdPartition;
 import io.moldau.log.PartitionLog;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The log directories with the latest evidence of the previous process, if others are new, repaired or restored.
 /// Those others then need not cost the replicas in these their eligibility.
 ///
 /// @param previousBrokerEpoch as [LogDirs#previousBrokerEpoch], of these directories alone
-/// @param exceptions replicas that the metadata may have in one of these directories although their log is not there:
-///     all in the other directories, and all that were moving
+/// @param replicas those with a log in these directories; the metadata names the target of a move too early for that
+/// @param othersAreEmpty whether no directory has failed, now or in the previous run, and the others have no logs
 public record LatestDirectories(
-        List<Path> paths, long previousBrokerEpoch, RunMarks.Previous previous, Set<TopicIdPartition> exceptions) {
+        List<Path> paths,
+        long previousBrokerEpoch,
+        RunMarks.Previous previous,
+        List<TopicIdPartition> replicas,
+        boolean othersAreEmpty) {
 
     private record Evidence(long previousBrokerEpoch, RunMarks.Previous previous) {}
 
@@ -29,8 +32,7 @@ public record LatestDirectories(
             .thenComparingLong(it -> it.previous().writeCount());
 
     /// Empty if all directories agree. Also after `metadata accept`, as broker epochs repeat in another history.
-    static Optional<LatestDirectories> find(
-            List<LogDirectory> directories, RunMarks marks, Stream<PartitionLog> logs, Set<TopicIdPartition> moving) {
+    static Optional<LatestDirectories> find(List<LogDirectory> directories, RunMarks marks, Stream<PartitionLog> logs) {
         var online = directories.stream().filter(LogDirectory::isOnline).toList();
         Evidence latest =
                 online.stream().map(it -> evidence(it, marks)).max(BY_AGE).orElse(null);
@@ -43,10 +45,19 @@ public record LatestDirectories(
                 || marks.previous().wasInvalidated()) {
             return Optional.empty();
         }
-        var exceptions = new LinkedHashSet<>(moving);
-        logs.filter(log -> !paths.contains(log.logDir()))
-                .forEach(log -> exceptions.add(new TopicIdPartition(log.topicId(), log.topicPartition())));
-        return Optional.of(new LatestDirectories(paths, latest.previousBrokerEpoch(), latest.previous(), exceptions));
+        var byPlace = logs.collect(Collectors.partitioningBy(
+                log -> paths.contains(log.logDir()),
+                Collectors.mapping(
+                        log -> new TopicIdPartition(log.topicId(), log.topicPartition()), Collectors.toList())));
+        boolean othersAreEmpty = online.size() == directories.size()
+                && !latest.previous().outlivedFailure()
+                && byPlace.getOrDefault(false, List.of()).isEmpty();
+        return Optional.of(new LatestDirectories(
+                paths,
+                latest.previousBrokerEpoch(),
+                latest.previous(),
+                byPlace.getOrDefault(true, List.of()),
+                othersAreEmpty));
     }
 
     private static Evidence evidence(LogDirectory directory, RunMarks marks) {

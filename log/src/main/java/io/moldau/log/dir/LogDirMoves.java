@@ -2,7 +2,6 @@ package io.moldau.log.dir;
 
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
-import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
 import io.moldau.log.FutureLog;
@@ -15,7 +14,6 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -46,8 +44,6 @@ public final class LogDirMoves {
     /// Copies of partitions that no directory has which works. Filled before anybody asks.
     private final Set<Path> orphans = new HashSet<>();
 
-    private final Set<TopicIdPartition> interrupted = new LinkedHashSet<>();
-
     LogDirMoves(Directories directories, LogEnvironment environment) {
         this.directories = directories;
         this.storage = environment.storage();
@@ -67,8 +63,6 @@ public final class LogDirMoves {
             var path = found.getKey();
             var partition = found.getValue();
             var log = current.apply(partition);
-            interrupted.add(
-                    new TopicIdPartition(log == null ? FutureLog.topicId(storage, path) : log.topicId(), partition));
             if (log == null && !allOnline) {
                 orphans.add(path);
             } else if (log == null) {
@@ -85,11 +79,6 @@ public final class LogDirMoves {
                 discard(path, partition, directory);
             }
         }
-    }
-
-    /// The replicas of which the start found a copy. The metadata may have them in either directory.
-    Set<TopicIdPartition> interrupted() {
-        return interrupted;
     }
 
     /// Where no topic is named, a crash came before it was: the copy's bytes are compared with

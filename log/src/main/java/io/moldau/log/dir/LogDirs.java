@@ -301,7 +301,7 @@ public final class LogDirs implements AutoCloseable {
     }
 
     /// The partitions that a directory remembered when it was opened, and whose folder was gone or has given way to
-    /// another one with later records.
+    /// one that diverges from it.
     public Set<TopicIdPartition> missingFolders() {
         return Collections.unmodifiableSet(missingFolders);
     }
@@ -313,11 +313,7 @@ public final class LogDirs implements AutoCloseable {
 
     /// To be called before any log is created, moved or removed.
     public Optional<LatestDirectories> latestDirectories() {
-        return LatestDirectories.find(
-                directories,
-                runMarks,
-                Stream.concat(logs.values().stream(), trash.logs().stream()),
-                moves.interrupted());
+        return LatestDirectories.find(directories, runMarks, Stream.concat(logs().stream(), trash.logs().stream()));
     }
 
     /// Which logs are still being made sound after a crash.

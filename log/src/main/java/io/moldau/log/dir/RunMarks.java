@@ -50,6 +50,10 @@ public final class RunMarks {
         public boolean wasInvalidated() {
             return brokerEpoch == INVALIDATED;
         }
+
+        boolean outlivedFailure() {
+            return writeCount >= FAILURE_STEP;
+        }
     }
 
     private final LogStorage storage;

@@ -41,18 +41,29 @@ class LatestDirectoriesTest {
 
         assertThat(latest.paths()).containsExactly(FIRST, SECOND);
         assertThat(latest.previousBrokerEpoch()).isEqualTo(5);
-        assertThat(latest.exceptions()).isEmpty();
+        assertThat(latest.othersAreEmpty()).isTrue();
     }
 
     @Test
-    void theLogsOfAReturningDirectoryAndMovingLogsAreExceptions() throws IOException {
+    void aDirectoryThatFailedMayHaveHadAnyReplica() throws IOException {
+        LogDirs dirs = run(5, FIRST, SECOND);
+        dirs.directoryAt(SECOND).fail("Writing failed", new IOException("Input/output error"));
+        dirs.runMaintenance(time.milliseconds());
+        dirs.close(5);
+
+        assertThat(open(FIRST, ADDED).latestDirectories().orElseThrow().othersAreEmpty())
+                .isFalse();
+    }
+
+    @Test
+    void onlyTheLogsInTheLatestDirectoriesAreListed() throws IOException {
         LogDirs dirs = run(5, FIRST, SECOND, ADDED);
         create(dirs, 0, FIRST);
         create(dirs, 1, ADDED);
-        dirs.trash().add(create(dirs, 2, ADDED).topicPartition());
+        dirs.trash().add(create(dirs, 2, SECOND).topicPartition());
+        dirs.moves().begin(create(dirs, 3, ADDED), SECOND);
         dirs.close(5);
-        dirs = run(6, FIRST, SECOND);
-        dirs.moves().begin(create(dirs, 3, FIRST), SECOND);
+        run(6, FIRST, SECOND);
         disk.killProcess();
 
         LatestDirectories latest =
@@ -60,7 +71,8 @@ class LatestDirectoriesTest {
 
         assertThat(latest.paths()).containsExactly(FIRST, SECOND);
         assertThat(latest.previous()).isEqualTo(new RunMarks.Previous(6, true, true, 1));
-        assertThat(latest.exceptions()).extracting(TopicIdPartition::partition).containsExactlyInAnyOrder(1, 2, 3);
+        assertThat(latest.replicas()).extracting(TopicIdPartition::partition).containsExactlyInAnyOrder(0, 2);
+        assertThat(latest.othersAreEmpty()).isFalse();
     }
 
     @Test

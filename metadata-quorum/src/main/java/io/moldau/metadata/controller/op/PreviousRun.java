@@ -4,7 +4,6 @@ import io.moldau.common.Uuid;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.message.LatestRun;
 import io.moldau.metadata.message.RegisterBrokerRequest;
-import io.moldau.metadata.message.ReplicaId;
 import io.moldau.metadata.message.RunEvidence;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.record.MetadataRecords;
@@ -45,8 +44,9 @@ record PreviousRun(
 
     /// How the previous process left those of its directories that have the latest evidence.
     ///
-    /// @param exceptions replicas whose log may be in another directory than the metadata says
-    record Latest(End end, List<Uuid> directories, Set<Replica> exceptions) {}
+    /// @param replicas those whose log is there
+    /// @param isComplete whether that process can have left no log elsewhere, so that other replicas were empty
+    record Latest(End end, List<Uuid> directories, Set<Replica> replicas, boolean isComplete) {}
 
     /// @param existing the registration that is being replaced, null if there is none
     /// @param heardWriteCount the highest write count in that registration's heartbeats, 0 if none is known
@@ -60,14 +60,10 @@ record PreviousRun(
                 end(existing, request, heardWriteCount),
                 directories,
                 hasAll,
-                replicas(request.getMissingReplicasList()),
+                request.getMissingReplicasList().stream()
+                        .map(it -> new Replica(MetadataRecords.uuid(it.getTopicId()), it.getPartitionId()))
+                        .collect(Collectors.toUnmodifiableSet()),
                 latest(existing, request, heardWriteCount));
-    }
-
-    private static Set<Replica> replicas(List<ReplicaId> ids) {
-        return ids.stream()
-                .map(it -> new Replica(MetadataRecords.uuid(it.getTopicId()), it.getPartitionId()))
-                .collect(Collectors.toUnmodifiableSet());
     }
 
     private static @Nullable Latest latest(
@@ -76,13 +72,18 @@ record PreviousRun(
             return null;
         }
         LatestRun latest = request.getLatestRun();
+        List<Uuid> directories = MetadataRecords.uuids(latest.getLogDirsList()).stream()
+                .filter(directory ->
+                        !directory.equals(Uuid.ZERO) && existing.logDirs().contains(directory))
+                .toList();
         return new Latest(
                 end(existing, latest.getPreviousBrokerEpoch(), latest.getRun(), heardWriteCount),
-                MetadataRecords.uuids(latest.getLogDirsList()).stream()
-                        .filter(directory -> !directory.equals(Uuid.ZERO)
-                                && existing.logDirs().contains(directory))
-                        .toList(),
-                replicas(latest.getExceptionsList()));
+                directories,
+                latest.getReplicasList().stream()
+                        .flatMap(topic -> topic.getPartitionIdsList().stream()
+                                .map(id -> new Replica(MetadataRecords.uuid(topic.getTopicId()), id)))
+                        .collect(Collectors.toUnmodifiableSet()),
+                latest.getOthersAreEmpty() && directories.containsAll(existing.logDirs()));
     }
 
     private static End end(@Nullable BrokerRegistration existing, RegisterBrokerRequest request, long heardWriteCount) {
@@ -120,7 +121,7 @@ record PreviousRun(
     PreviousRun forReplica(int brokerId, Uuid topicId, int partitionId, PartitionRegistration partition) {
         if (latest == null
                 || !latest.directories().contains(partition.directory(brokerId))
-                || latest.exceptions().contains(new Replica(topicId, partitionId))) {
+                || !(latest.isComplete() || latest.replicas().contains(new Replica(topicId, partitionId)))) {
             return this;
         }
         return new PreviousRun(latest.end(), directories, hasAllDirectories, missing, null);

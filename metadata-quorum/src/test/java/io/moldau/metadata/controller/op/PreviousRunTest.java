@@ -11,10 +11,12 @@ import io.moldau.metadata.message.LatestRun;
 import io.moldau.metadata.message.RegisterBrokerRequest;
 import io.moldau.metadata.message.ReplicaId;
 import io.moldau.metadata.message.RunEvidence;
+import io.moldau.metadata.message.TopicReplicas;
 import io.moldau.metadata.partition.LeaderRecoveryState;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.metadata.record.RegisterBrokerRecord;
 import io.moldau.metadata.record.TopicRecord;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -61,10 +63,10 @@ class PreviousRunTest {
     }
 
     /// One for each partition.
-    private static List<Standing> standings(RegisterBrokerRequest.Builder request) {
+    private static List<Standing> standings(RegisterBrokerRequest.Builder request, MetadataRecord... earlier) {
         var topic = TopicRecord.newBuilder().setName("t").setTopicId(MetadataRecords.id(TOPIC));
         MetadataImage before = TestImages.apply(
-                TestImages.withEligibleLeaders(TestImages.withBrokers(2)),
+                TestImages.apply(TestImages.withEligibleLeaders(TestImages.withBrokers(2)), List.of(earlier)),
                 List.of(MetadataRecords.of(topic.build()), leaderless(0), leaderless(1)));
         var processes = new BrokerProcesses();
         processes.heard(0, EPOCH, WRITE_COUNT, 0);
@@ -109,10 +111,15 @@ class PreviousRunTest {
         assertThat(standings(request)).containsOnly(Standing.NONE);
     }
 
+    private static TopicReplicas.Builder replicas(Integer... partitions) {
+        return TopicReplicas.newBuilder().setTopicId(MetadataRecords.id(TOPIC)).addAllPartitionIds(List.of(partitions));
+    }
+
     private static LatestRun.Builder latest(RunEvidence.Builder evidence) {
         return LatestRun.newBuilder()
                 .addLogDirs(MetadataRecords.id(new Uuid(60, 0)))
                 .setPreviousBrokerEpoch(-1)
+                .addReplicas(replicas(0, 1))
                 .setRun(evidence);
     }
 
@@ -135,14 +142,27 @@ class PreviousRunTest {
 
     @Test
     void theEvidenceOfADirectoryCoversOnlyTheReplicasThatAreKnownToBeThere() {
-        var moving =
-                ReplicaId.newBuilder().setTopicId(MetadataRecords.id(TOPIC)).setPartitionId(1);
-        assertThat(standings(besideAnOldDisk(latest(killed()).addExceptions(moving))))
+        assertThat(standings(besideAnOldDisk(latest(killed()).setReplicas(0, replicas(0)))))
                 .containsExactly(Standing.ELIGIBLE, Standing.NONE);
         assertThat(standings(besideAnOldDisk(latest(killed()).setLogDirs(0, MetadataRecords.id(new Uuid(61, 0))))))
                 .containsOnly(Standing.NONE);
         assertThat(standings(besideAnOldDisk(latest(killed())).setMissingReplicasTruncated(true)))
                 .containsOnly(Standing.NONE);
+    }
+
+    @Test
+    void aReplicaWithoutALogWasEmptyOnlyIfNoDirectoryIsGone() {
+        var request = besideAnOldDisk(latest(killed()).clearReplicas().setOthersAreEmpty(true));
+        assertThat(standings(request)).containsOnly(Standing.ELIGIBLE);
+
+        var withTwoDisks =
+                TestImages.registration(0, new Uuid(2, 2)).toBuilder().addLogDirs(MetadataRecords.id(new Uuid(62, 0)));
+        var registration = RegisterBrokerRecord.newBuilder()
+                .setBrokerId(0)
+                .setBrokerEpoch(EPOCH)
+                .setIncarnationId(withTwoDisks.getIncarnationId())
+                .addAllLogDirs(withTwoDisks.getLogDirsList());
+        assertThat(standings(request, MetadataRecords.of(registration.build()))).containsOnly(Standing.NONE);
     }
 
     @Test
