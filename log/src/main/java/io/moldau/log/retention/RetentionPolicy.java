@@ -78,7 +78,9 @@ public record RetentionPolicy(long retentionMs, long retentionBytes, boolean del
         if (believed && !isOlder(newest, nowMs)) {
             return false;
         }
-        return isOlder(segment.modifiedMs(), nowMs) || (believed && segment.isNewestConfirmed());
+        // What is confirmed is the present value, which another reader may have corrected meanwhile.
+        return isOlder(segment.modifiedMs(), nowMs)
+                || (believed && segment.isNewestConfirmed() && segment.newestMs() == newest);
     }
 
     private boolean isOlder(long timeMs, long nowMs) {

@@ -5,6 +5,7 @@ import io.moldau.log.storage.OutOfDescriptorsException;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -438,10 +439,23 @@ final class SegmentIndexer {
             var last = indexes.times.peekLast();
             Fit fit = last == null ? Fit.OTHER : fitOf(last, ByteBuffer.allocate(LOOKUP_CHUNK));
             // A bad sector may keep the indexes from loading, and must not stop retention.
-            peeked = last != null && (fit == Fit.SAME || fit == Fit.UNREADABLE) ? last.key() : maxTimestamp();
+            peeked = last != null && (fit == Fit.UNREADABLE || (fit == Fit.SAME && !hasNewerTail(last.key())))
+                    ? last.key()
+                    : maxTimestamp();
             peekedMaxTimestamp = peeked;
         }
         return peeked;
+    }
+
+    /// A roll writes the entry for the last batches, and a power loss can take it although the records were flushed.
+    private boolean hasNewerTail(long timestamp) throws IOException {
+        try {
+            return !hasNoNewerBatch(timestamp, indexes.offsets.peekLast(), segment.sizeInBytes());
+        } catch (DiskException e) {
+            e.throwUnlessReadError();
+            unverifiedTime = true;
+            return false;
+        }
     }
 
     /// A time index that has lost its end still passes every check of its entries. Reads the batches after the last
@@ -451,24 +465,36 @@ final class SegmentIndexer {
         if (size <= confirmedBytes || unverifiedTime) {
             return !unverifiedTime;
         }
-        try {
-            unverifiedTime |= !hasNoBatchNewerThan(peekMaxTimestamp(), size);
-        } catch (DiskException e) {
-            e.throwUnlessReadError();
+        if (isMaxTimestampRight(size)) {
+            confirmedBytes = size;
+            return true;
+        }
+        // Otherwise an append or a truncation has interfered, and the next round looks again.
+        if (segment.sizeInBytes() == size) {
+            LOG.warn("A time index cannot be verified, so retention uses the file's age file={}", segment.path());
             unverifiedTime = true;
         }
-        if (unverifiedTime) {
-            LOG.warn("A time index cannot be verified, so retention uses the file's age file={}", segment.path());
-        }
-        confirmedBytes = size;
-        return !unverifiedTime;
+        return false;
     }
 
-    private boolean hasNoBatchNewerThan(long timestamp, int size) throws IOException {
+    private boolean isMaxTimestampRight(int size) throws IOException {
+        try {
+            var last = indexes.times.peekLast();
+            return hasNoNewerBatch(
+                    peekMaxTimestamp(), last == null ? null : indexes.offsets.peekFloor(last.value()), size);
+        } catch (DiskException e) {
+            e.throwUnlessReadError();
+            return false;
+        }
+    }
+
+    /// Also false if a header cannot be read.
+    ///
+    /// @param from an entry of the offset index, null for the first batch
+    private boolean hasNoNewerBatch(long timestamp, SparseIndex.@Nullable Entry from, int size) throws IOException {
         var walk = new HeaderWalk(segment, size, expectedEnd, ByteBuffer.allocate(LOOKUP_CHUNK));
-        if (indexes.times.peekLast() instanceof SparseIndex.Entry last
-                && indexes.offsets.peekFloor(last.value()) instanceof SparseIndex.Entry near) {
-            walk.from(new LogSegment.IndexEntry(near.value(), baseOffset + near.key()));
+        if (from != null) {
+            walk.from(new LogSegment.IndexEntry(from.value(), baseOffset + from.key()));
         }
         while (walk.next()) {
             if (walk.maxTimestamp() > timestamp) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.log.LogConfig;
 import io.moldau.log.LogFixture;
 import io.moldau.log.PartitionLog;
+import io.moldau.log.TimestampAndOffset;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.MockTime;
 import io.moldau.testing.StagesFaults;
@@ -62,6 +63,25 @@ class RebuiltTimeIndexTest {
         assertThat(log.deleteOldSegments(time.milliseconds() + RETENTION_MS)).isZero();
         assertThat(log.deleteOldSegments(time.milliseconds() + RETENTION_MS + 1))
                 .isPositive();
+    }
+
+    @Test
+    void aLookUpByTimeFindsRecordsWhoseEntryWasLostWithARoll() {
+        for (int i = 0; i < 14; i++) {
+            fixture.append(new BatchBuilder()
+                    .append(time.milliseconds() + i, new byte[1], new byte[500])
+                    .build());
+        }
+        fixture.log().flush();
+        fixture.dirs().checkpoint();
+        fixture.log().roll();
+        append(1);
+        fixture.log().flushRecords();
+        disk.cutPower(SimulatedStorage.Unforced.LOST);
+
+        assertThat(fixture.reopen().offsetForTimestamp(time.milliseconds() + 13, Long.MAX_VALUE))
+                .isNotNull()
+                .returns(13L, TimestampAndOffset::offset);
     }
 
     @Test
