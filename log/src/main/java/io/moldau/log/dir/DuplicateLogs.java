@@ -16,15 +16,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Decides at a start which log is current if a partition is in two log directories. Renames and deletes nothing.
+/// Decides at a start which log is current if a partition is in two log directories. Opens them to compare.
 final class DuplicateLogs {
 
     private static final Logger LOG = LoggerFactory.getLogger(DuplicateLogs.class);
 
-    /// For logs that are open. The log start only rises, so it orders two logs with the same end.
-    private static final Comparator<PartitionLog> BY_RECORDS = Comparator.comparingInt(DuplicateLogs::lastEpoch)
-            .thenComparingLong(PartitionLog::logEndOffset)
-            .thenComparingLong(PartitionLog::logStartOffset);
+    /// The log start only rises, so it orders two logs with the same end.
+    private static final Comparator<PartitionLog> BY_OFFSETS =
+            Comparator.comparingLong(PartitionLog::logEndOffset).thenComparingLong(PartitionLog::logStartOffset);
 
     enum Evidence {
         /// The log has later records than the other.
@@ -61,15 +60,20 @@ final class DuplicateLogs {
         return byHistory;
     }
 
-    /// A log whose records were all deleted has no epoch to compare.
     private static boolean hasLaterRecords(PartitionLog log, PartitionLog other) {
-        if (other.logEndOffset() == 0) {
-            return log.logEndOffset() > 0;
-        }
         if (isEmpty(log) || isEmpty(other)) {
-            return false;
+            // Offsets alone prove little: a sole replica begins again at 0 if its directory is missing.
+            return !isEmpty(log) && log.logStartOffset() >= other.logEndOffset();
         }
-        return BY_RECORDS.compare(log, other) > 0;
+        // A leader can commit the records of earlier epochs without appending any.
+        return log.electionEpoch() >= other.electionEpoch() && compareRecords(log, other) > 0;
+    }
+
+    /// For logs that are open. One whose records were all deleted has no epoch to compare.
+    private static int compareRecords(PartitionLog log, PartitionLog other) {
+        return isEmpty(log) || isEmpty(other) || lastEpoch(log) == lastEpoch(other)
+                ? BY_OFFSETS.compare(log, other)
+                : Integer.compare(lastEpoch(log), lastEpoch(other));
     }
 
     private static boolean isEmpty(PartitionLog log) {
@@ -165,7 +169,7 @@ final class DuplicateLogs {
     }
 
     boolean isNotBehind(PartitionLog log, PartitionLog other) {
-        return holdsOnceOpen(log, other, () -> BY_RECORDS.compare(log, other) >= 0);
+        return holdsOnceOpen(log, other, () -> compareRecords(log, other) >= 0);
     }
 
     /// @return false if one of the logs cannot be opened

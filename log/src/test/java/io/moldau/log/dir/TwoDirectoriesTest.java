@@ -218,6 +218,53 @@ class TwoDirectoriesTest {
     }
 
     @Test
+    void anEmptiedLogDoesNotDisplaceTheRecordsAfterIt() throws IOException {
+        dirs.runMarks().registered(7);
+        append(0, FIRST).advanceLogStartOffset(1);
+        dirs.close();
+        dirs = LogDirs.open(List.of(SECOND), disk, time, LogDirsConfig.defaults(new Random(1)), LogMetrics.NONE);
+        dirs.runMarks().registered(6);
+        append(0, SECOND);
+        append(0, SECOND).advanceLogStartOffset(1);
+        dirs.close();
+
+        assertThat(open().logs()).singleElement().returns(SECOND, PartitionLog::logDir);
+    }
+
+    @Test
+    void aLaterRecordDoesNotDisplaceTheLogOfALaterLeader() throws IOException {
+        append(0, FIRST);
+        leaderEpoch++;
+        runWithoutTheFirstDirectory();
+        leaderEpoch--;
+        append(0, SECOND);
+        append(0, SECOND);
+        PartitionLog leader = append(0, SECOND);
+        leader.beginEpoch(leaderEpoch + 2);
+        leader.saveLedEpoch(leaderEpoch + 2);
+        dirs.close();
+
+        assertThat(open().logs()).singleElement().returns(SECOND, PartitionLog::logDir);
+    }
+
+    @Test
+    void deletedRecordsDoNotReturnWithAnUndelete() throws IOException {
+        runWithoutTheFirstDirectory();
+        append(0, SECOND);
+        PartitionLog emptied = append(0, SECOND);
+        emptied.advanceLogStartOffset(2);
+        dirs.trash().add(emptied.topicPartition());
+        dirs.close();
+
+        dirs = open();
+        dirs.trash().add(emptied.topicPartition());
+
+        assertThat(dirs.getOrCreate(new TopicIdPartition(topicId, emptied.topicPartition()), CONFIG)
+                        .logStartOffset())
+                .isEqualTo(2);
+    }
+
+    @Test
     void deletedRecordsDoNotReturnWithAnOutdatedLog() throws IOException {
         append(0, FIRST);
         runWithoutTheFirstDirectory();
