@@ -60,7 +60,10 @@ public record LatestDirectories(
                 othersAreEmpty));
     }
 
+    /// The witness and the write count are not fsynced, and matter only after a kill.
     private static Evidence evidence(LogDirectory directory, RunMarks marks) {
-        return new Evidence(directory.previousBrokerEpoch(), marks.previousIn(directory));
+        RunMarks.Previous previous = marks.previousIn(directory);
+        boolean killed = directory.previousBrokerEpoch() < 0 && previous.sameBoot();
+        return new Evidence(directory.previousBrokerEpoch(), killed ? previous : previous.durablePart());
     }
 }

@@ -40,6 +40,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -766,10 +767,19 @@ public final class LogDirs implements AutoCloseable {
 
     /// Stops cleanly: everything is flushed and the clean-shutdown marker carries the broker's epoch.
     public void close(long brokerEpoch) {
+        close(_ -> brokerEpoch);
+    }
+
+    /// For a process that never registered: each directory gets the marker back with which it was opened.
+    public void closeAsFound() {
+        close(LogDirectory::previousBrokerEpoch);
+    }
+
+    private void close(ToLongFunction<LogDirectory> brokerEpoch) {
         recovery.stop();
         moves.close();
         for (var directory : directories) {
-            directory.close(withTrashIn(directory), brokerEpoch, recovery::isPending);
+            directory.close(withTrashIn(directory), brokerEpoch.applyAsLong(directory), recovery::isPending);
         }
         trash.clear();
         logs.clear();

@@ -51,6 +51,10 @@ public final class RunMarks {
             return brokerEpoch == INVALIDATED;
         }
 
+        Previous durablePart() {
+            return new Previous(brokerEpoch, false, false, writeCount - writeCount % FAILURE_STEP);
+        }
+
         boolean outlivedFailure() {
             return writeCount >= FAILURE_STEP;
         }

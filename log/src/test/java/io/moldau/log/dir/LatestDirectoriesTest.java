@@ -45,6 +45,20 @@ class LatestDirectoriesTest {
     }
 
     @Test
+    void aCleanStopStillCountsAfterAPowerLossAndAStartWithoutARegistration() throws IOException {
+        run(5, FIRST, SECOND).close(5);
+        disk.cutPower(SimulatedStorage.Unforced.LOST);
+        disk.delete(SECOND.resolve(RunMarks.WITNESS));
+        open(FIRST, SECOND, ADDED).closeAsFound();
+
+        LatestDirectories latest =
+                open(FIRST, SECOND, ADDED).latestDirectories().orElseThrow();
+
+        assertThat(latest.paths()).containsExactly(FIRST, SECOND);
+        assertThat(latest.previousBrokerEpoch()).isEqualTo(5);
+    }
+
+    @Test
     void aDirectoryThatFailedMayHaveHadAnyReplica() throws IOException {
         LogDirs dirs = run(5, FIRST, SECOND);
         dirs.directoryAt(SECOND).fail("Writing failed", new IOException("Input/output error"));

@@ -98,7 +98,7 @@ public final class StorageComponent implements Component {
         var _ = registrar
                 .expelled()
                 .thenAccept(reason -> node.faults().handle("broker registration", new StartException(reason)));
-        node.closings().add("logs", () -> logDirs.close(epochOfLogs()));
+        node.closings().add("logs", this::closeLogs);
         spaces.watch(logDirs.spaces(), logDirs::logs, this::directoriesFull);
         logDirs.onOffline(failed -> directoryFailed(failed.path()));
     }
@@ -130,9 +130,13 @@ public final class StorageComponent implements Component {
     }
 
     /// A process that never registered, as when it refused its controllers, leaves the logs as its predecessor did.
-    private long epochOfLogs() {
+    private void closeLogs() {
         long epoch = registrar.brokerEpoch();
-        return epoch >= 0 || registrar.wasRegistered() ? epoch : logDirs.previousBrokerEpoch();
+        if (epoch >= 0 || registrar.wasRegistered()) {
+            logDirs.close(epoch);
+        } else {
+            logDirs.closeAsFound();
+        }
     }
 
     // --- what the controller is told ---
