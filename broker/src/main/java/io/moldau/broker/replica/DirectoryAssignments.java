@@ -6,6 +6,7 @@ import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
 import io.moldau.common.time.Time;
 import io.moldau.common.time.Timer;
+import io.moldau.log.FutureLog;
 import io.moldau.metadata.channel.NodeToController;
 import io.moldau.metadata.controller.ControllerContext;
 import io.moldau.metadata.image.LocalReplicaChanges;
@@ -59,8 +60,8 @@ public final class DirectoryAssignments implements MetadataPublisher, AutoClosea
     private final Executor executor;
     private final Mailbox mailbox;
 
-    /// Where replicas will be in a moment that move from one directory to another.
-    private final Map<TopicPartition, Path> arriving = new ConcurrentHashMap<>();
+    /// The copies that are about to take their log's place, unless their move has been cancelled since.
+    private final Map<TopicPartition, FutureLog> arriving = new ConcurrentHashMap<>();
 
     /// Directories that failed with replicas whose arrival elsewhere had been announced.
     private final Map<TopicPartition, Path> lost = new ConcurrentHashMap<>();
@@ -107,7 +108,11 @@ public final class DirectoryAssignments implements MetadataPublisher, AutoClosea
             return;
         }
         var found = new HashMap<Key, @Nullable Uuid>();
-        changes.deleted().forEach(id -> found.put(new Key(id.topicId(), id.partition()), null));
+        for (TopicIdPartition id : changes.deleted()) {
+            found.put(new Key(id.topicId(), id.partition()), null);
+            arriving.remove(id.topicPartition());
+            lost.remove(id.topicPartition());
+        }
         changes.leaders().forEach((id, registration) -> look(id, registration, found));
         changes.followers().forEach((id, registration) -> look(id, registration, found));
         take(found);
@@ -138,8 +143,10 @@ public final class DirectoryAssignments implements MetadataPublisher, AutoClosea
         return switch (partitions.get(id.topicPartition())) {
             case HostedPartition.Online(Partition it) ->
                 directoryIds.get(
-                        arriving.getOrDefault(id.topicPartition(), it.log().logDir()));
-            case HostedPartition.Offline ignored -> ofOffline(id.topicPartition(), registration);
+                        arriving.get(id.topicPartition()) instanceof FutureLog copy && partitions.isUnderWay(copy)
+                                ? copy.logDir()
+                                : it.log().logDir());
+            case HostedPartition.Offline ignored -> ofOffline(id, registration);
             case HostedPartition.None ignored -> null;
         };
     }
@@ -160,23 +167,24 @@ public final class DirectoryAssignments implements MetadataPublisher, AutoClosea
 
     /// A replica that the metadata has in a directory that works, while it is in one that failed:
     /// in that, else null.
-    private @Nullable Uuid ofOffline(TopicPartition partition, PartitionRegistration registration) {
-        Path failed = lost.get(partition);
+    private @Nullable Uuid ofOffline(TopicIdPartition partition, PartitionRegistration registration) {
+        Path failed = lost.get(partition.topicPartition());
         if (failed == null && partitions.isLeftBehind(partition, registration)) {
             failed = partitions.failedDirectory();
         }
         return failed == null ? null : directoryIds.get(failed);
     }
 
-    /// The replica is going to be in this directory: the controller is told so now.
-    void arriving(TopicPartition partition, Path directory) {
-        if (!directory.equals(arriving.put(partition, directory))) {
+    /// The replica is going to be in this copy's directory: the controller is told so now.
+    void arriving(FutureLog copy) {
+        TopicPartition partition = copy.log().topicPartition();
+        if (arriving.put(partition, copy) != copy) {
             lookAgain(partition);
         }
     }
 
-    boolean isArriving(TopicPartition partition, Path directory) {
-        return directory.equals(arriving.get(partition));
+    boolean isArriving(FutureLog copy) {
+        return arriving.get(copy.log().topicPartition()) == copy;
     }
 
     /// The replica is where its log is.

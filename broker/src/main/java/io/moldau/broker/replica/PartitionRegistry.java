@@ -7,6 +7,7 @@ import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
 import io.moldau.common.time.Time;
+import io.moldau.log.FutureLog;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.dir.LogDirState;
 import io.moldau.log.dir.LogDirs;
@@ -384,16 +385,25 @@ public final class PartitionRegistry implements AutoCloseable {
                 return true;
             }
         }
-        return isLeftBehind(id.topicPartition(), registration);
+        return isLeftBehind(id, registration);
     }
 
     /// Whether the metadata has the replica in a directory that works, to which it had not come
-    /// yet when another one, which it is in, failed.
-    boolean isLeftBehind(TopicPartition partition, PartitionRegistration registration) {
+    /// yet when another one, which it is in, failed. A replica that is being added has nothing to leave behind.
+    boolean isLeftBehind(TopicIdPartition partition, PartitionRegistration registration) {
+        if (registration.addingReplicas().contains(localId)
+                && !registration.isr().contains(localId)
+                && !registration.elr().contains(localId)) {
+            return false;
+        }
         Uuid directory = registration.directory(localId);
         return logs.directories().stream()
                 .anyMatch(state -> directory.equals(directoryIds.get(state.path()))
                         && logs.moves().isOrphanIn(partition, state.path()));
+    }
+
+    boolean isUnderWay(FutureLog copy) {
+        return logs.moves().of(copy.log().topicPartition()) == copy;
     }
 
     /// A log directory that does not work, null if all do.

@@ -158,9 +158,10 @@ public final class ReplicaMoves {
 
     private void move(PartitionLog log, Path target) {
         FutureLog copy = logs.moves().begin(log, target);
-        if (copy == null) {
+        if (copy == null || !assignments.isArriving(copy)) {
             assignments.settled(log.topicPartition());
-        } else {
+        }
+        if (copy != null) {
             LOG.info("Moving a replica partition={} from={} to={}", log.topicPartition(), log.logDir(), copy.logDir());
         }
     }
@@ -237,7 +238,7 @@ public final class ReplicaMoves {
 
     private long go(FutureLog copy, TopicPartition partition, ByteBuffer buffer) {
         // From the announcement to the swap the metadata names the wrong directory, so nothing may prolong that time.
-        if (throttle.isExceeded() && !assignments.isArriving(partition, copy.logDir())) {
+        if (throttle.isExceeded() && !assignments.isArriving(copy)) {
             return Math.max(SOON_NANOS, throttle.openNanos() - time.nanoseconds());
         }
         int done = step(copy, buffer);
@@ -250,7 +251,7 @@ public final class ReplicaMoves {
         }
         if (!isAnnounced(partition, copy.logDir())) {
             if (done == 0 || !throttle.isExceeded()) {
-                assignments.arriving(partition, copy.logDir());
+                assignments.arriving(copy);
             }
             return SOON_NANOS;
         }

@@ -115,11 +115,11 @@ class SlowMoveTest {
             var buffer = ByteBuffer.allocate(4096);
 
             moves.work(copy, buffer);
-            assertThat(assignments.isArriving(id, target)).isFalse();
+            assertThat(assignments.isArriving(copy)).isFalse();
 
             time.advanceMillis(TimeUnit.HOURS.toMillis(2));
             moves.work(copy, buffer);
-            assertThat(assignments.isArriving(id, target)).isTrue();
+            assertThat(assignments.isArriving(copy)).isTrue();
 
             for (int i = 0; i < 2; i++) {
                 append.run();

@@ -2,6 +2,7 @@ package io.moldau.log.dir;
 
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
 import io.moldau.log.FutureLog;
@@ -13,12 +14,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,8 +43,8 @@ public final class LogDirMoves {
     private final LogStorage storage;
     private final RandomGenerator random;
     private final ConcurrentHashMap<TopicPartition, FutureLog> copies = new ConcurrentHashMap<>();
-    /// Copies of partitions that no directory has which works. Filled before anybody asks.
-    private final Set<Path> orphans = new HashSet<>();
+    /// Copies of partitions that no working directory has. With their topic ids; filled before anybody asks.
+    private final Map<Path, Uuid> orphans = new HashMap<>();
 
     LogDirMoves(Directories directories, LogEnvironment environment) {
         this.directories = directories;
@@ -64,7 +66,7 @@ public final class LogDirMoves {
             var partition = found.getValue();
             var log = current.apply(partition);
             if (log == null && !allOnline) {
-                orphans.add(path);
+                orphans.put(path, FutureLog.topicId(storage, path));
             } else if (log == null) {
                 var kept = path.resolveSibling(LogDirectory.strayName(partition, Uuid.random(random)));
                 LOG.warn(
@@ -91,9 +93,20 @@ public final class LogDirMoves {
     /// Whether a directory has a copy of a partition that nothing else is known of, because
     /// another one failed.
     public boolean isOrphanIn(TopicPartition partition, Path directory) {
-        return orphans.stream()
-                .anyMatch(path -> directory.equals(path.getParent())
-                        && String.valueOf(path.getFileName()).startsWith(partition + "."));
+        return orphansIn(partition, directory).findAny().isPresent();
+    }
+
+    /// The same, unless the copy is of another topic with that name.
+    public boolean isOrphanIn(TopicIdPartition partition, Path directory) {
+        return orphansIn(partition.topicPartition(), directory)
+                .anyMatch(id -> id.equals(Uuid.ZERO) || id.equals(partition.topicId()));
+    }
+
+    private Stream<Uuid> orphansIn(TopicPartition partition, Path directory) {
+        return orphans.entrySet().stream()
+                .filter(it -> directory.equals(it.getKey().getParent())
+                        && String.valueOf(it.getKey().getFileName()).startsWith(partition + "."))
+                .map(Map.Entry::getValue);
     }
 
     // ---- moves
