@@ -248,10 +248,27 @@ public final class BrokerRegistrar implements MetadataPublisher {
     private void register() {
         // Inside the future, so that a failure to build the request is logged and retried like any other.
         CompletableFuture.completedFuture(registration)
-                .thenCompose(request -> controller.register(request.get().toBuilder()
+                .thenCompose(request -> send(request.get().toBuilder()
                         .setWasRegistered(wasRegistered)
                         .build()))
                 .whenCompleteAsync((response, failure) -> carryOut(onRegistration(response, failure)), executor);
+    }
+
+    /// The broker has no metadata yet, so only a refusal shows that the cluster's level is too low for that field.
+    private CompletableFuture<RegisterBrokerResponse> send(RegisterBrokerRequest request) {
+        CompletableFuture<RegisterBrokerResponse> sent = controller.register(request);
+        if (!request.hasLatestRun()) {
+            return sent;
+        }
+        return sent.handle((response, failure) -> error(response, failure) == Errors.UNSUPPORTED_VERSION)
+                .thenCompose(refused -> refused
+                        ? controller.register(
+                                request.toBuilder().clearLatestRun().build())
+                        : sent);
+    }
+
+    private static Errors error(@Nullable RegisterBrokerResponse response, @Nullable Throwable failure) {
+        return response != null ? Errors.forCode((short) response.getErrorCode()) : error(failure);
     }
 
     private List<Effect> onRegistration(@Nullable RegisterBrokerResponse response, @Nullable Throwable failure) {
@@ -259,7 +276,7 @@ public final class BrokerRegistrar implements MetadataPublisher {
             wasRegistered = true;
             return lifecycle.onRegistered(response.getBrokerEpoch());
         }
-        Errors error = response != null ? Errors.forCode((short) response.getErrorCode()) : error(failure);
+        Errors error = error(response, failure);
         String message = response != null ? response.getErrorMessage() : message(failure);
         // Usual while the quorum elects; a node that starts alone is there before its controller is.
         var level = error == Errors.NOT_CONTROLLER ? Level.DEBUG : Level.INFO;

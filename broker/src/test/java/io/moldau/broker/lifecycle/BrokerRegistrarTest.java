@@ -3,14 +3,19 @@ package io.moldau.broker.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.MessageLite;
+import io.moldau.common.ApiException;
+import io.moldau.common.Errors;
+import io.moldau.common.MoldauVersion;
 import io.moldau.common.time.SystemTime;
 import io.moldau.metadata.channel.NodeToController;
 import io.moldau.metadata.controller.ControllerContext;
 import io.moldau.metadata.controller.NodeCall;
 import io.moldau.metadata.message.BrokerHeartbeatRequest;
 import io.moldau.metadata.message.BrokerHeartbeatResponse;
+import io.moldau.metadata.message.LatestRun;
 import io.moldau.metadata.message.RegisterBrokerRequest;
 import io.moldau.metadata.message.RegisterBrokerResponse;
+import io.moldau.metadata.record.FormatLevels;
 import io.moldau.testing.Await;
 import io.moldau.testing.StagesFaults;
 import io.moldau.wire.protocol.Message;
@@ -42,6 +47,9 @@ class BrokerRegistrarTest {
                 heartbeats.add(heartbeat);
                 return CompletableFuture.completedFuture((R) BrokerHeartbeatResponse.getDefaultInstance());
             }
+            if (FormatLevels.CURRENT.needed(request).isAtLeast(MoldauVersion.LEVEL_6)) {
+                return CompletableFuture.failedFuture(new ApiException(Errors.UNSUPPORTED_VERSION, "level 5"));
+            }
             return CompletableFuture.completedFuture((R) RegisterBrokerResponse.newBuilder()
                     .setBrokerEpoch(BROKER_EPOCH)
                     .build());
@@ -67,6 +75,18 @@ class BrokerRegistrarTest {
             }
             return RegisterBrokerRequest.getDefaultInstance();
         });
+
+        registrar.start();
+
+        Await.until("a heartbeat", () -> !heartbeats.isEmpty());
+        assertThat(heartbeats.getFirst().getBrokerEpoch()).isEqualTo(BROKER_EPOCH);
+    }
+
+    @Test
+    void belowLevel6ABrokerRegistersWithoutTheEvidenceOfSingleDirectories() {
+        BrokerRegistrar registrar = registrar(() -> RegisterBrokerRequest.newBuilder()
+                .setLatestRun(LatestRun.getDefaultInstance())
+                .build());
 
         registrar.start();
 

@@ -4,6 +4,7 @@ import static io.moldau.common.MoldauVersion.LEVEL_0;
 import static io.moldau.common.MoldauVersion.LEVEL_2;
 import static io.moldau.common.MoldauVersion.LEVEL_3;
 import static io.moldau.common.MoldauVersion.LEVEL_4;
+import static io.moldau.common.MoldauVersion.LEVEL_6;
 
 import io.moldau.common.MoldauVersion;
 import java.util.List;
@@ -298,7 +299,11 @@ final class FormatTable {
                     "QueueStatusResponse.Result",
                     "error_code error_message ready delayed in_flight retrying blocked dead expired oldest_age_ms"
                             + " complete"),
-            row(LEVEL_4, "QueueStatusResponse", "results"));
+            row(LEVEL_4, "QueueStatusResponse", "results"),
+            // Level 6: the evidence of single log directories
+            row(LEVEL_6, "RegisterBrokerRequest", "latest_run"),
+            row(LEVEL_6, "LatestRun", "log_dirs previous_broker_epoch run replicas others_are_empty"),
+            row(LEVEL_6, "TopicReplicas", "topic_id partition_ids"));
 
     private FormatTable() {}
 

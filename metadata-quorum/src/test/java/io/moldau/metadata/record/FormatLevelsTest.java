@@ -61,7 +61,9 @@ class FormatLevelsTest {
             MoldauVersion.LEVEL_4,
             21L,
             MoldauVersion.LEVEL_5,
-            0L);
+            0L,
+            MoldauVersion.LEVEL_6,
+            11L);
 
     @Test
     void everyMessageFieldAndEnumValueHasALevel() throws IOException {

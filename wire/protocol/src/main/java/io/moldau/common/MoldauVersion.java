@@ -23,7 +23,10 @@ public enum MoldauVersion {
     LEVEL_4,
 
     /// The records of members of consumer and share groups have Kafka's encoding.
-    LEVEL_5;
+    LEVEL_5,
+
+    /// A registration has separate evidence for the log directories that were used last.
+    LEVEL_6;
 
     /// The name of the feature.
     public static final String FEATURE = "moldau.version";
@@ -32,7 +35,7 @@ public enum MoldauVersion {
     public static final MoldauVersion OLDEST = LEVEL_0;
 
     /// The highest level that this release can read and write.
-    public static final MoldauVersion LATEST = LEVEL_5;
+    public static final MoldauVersion LATEST = LEVEL_6;
 
     /// Empty if this release does not know the level.
     public static Optional<MoldauVersion> of(int level) {

@@ -29,7 +29,22 @@ class OldDirectoriesIT {
 
     /// The folders of archives, named by the commit that wrote them, and their levels of `moldau.version`.
     private static final Map<String, Integer> RELEASES = new TreeMap<>(Map.of(
-            "0a734be9", 0, "56009bb1", 1, "1ed55fc0", 2, "e1c42f86", 3, "268a3c17", 4, "62373bb4", 4, "level-5", 5));
+            "0a734be9",
+            0,
+            "56009bb1",
+            1,
+            "1ed55fc0",
+            2,
+            "e1c42f86",
+            3,
+            "268a3c17",
+            4,
+            "62373bb4",
+            4,
+            "level-5",
+            5,
+            "level-6",
+            6));
 
     @TempDir
     private Path folder;
