@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +42,8 @@ public final class RunMarks {
     /// What the directories recorded when they were opened.
     ///
     /// @param brokerEpoch the lowest of their marks, -1 if none has one
-    /// @param sameBoot whether all have a mark that was written since the machine last started
+    /// @param sameBoot whether all have a mark that was written since the machine last started; if one is a copy,
+    ///     those without a mark do not count
     /// @param sameFiles whether all have the witness that was written with the mark
     /// @param writeCount the lowest of their marks
     public record Previous(long brokerEpoch, boolean sameBoot, boolean sameFiles, long writeCount) {
@@ -75,7 +77,7 @@ public final class RunMarks {
                 .map(Writer::new)
                 .toList();
         writers.forEach(writer -> byDirectory.put(writer.directory, readPrevious(writer.directory.path())));
-        this.previous = byDirectory.values().stream().reduce(RunMarks::weaker).orElse(UNMARKED);
+        this.previous = weakest(byDirectory.values());
     }
 
     /// Makes the next start report the directory as replaced, so that no controller counts its replicas as complete.
@@ -219,11 +221,19 @@ public final class RunMarks {
                 .orElse(UNMARKED);
     }
 
+    /// A directory without a mark proves no boot, but must not hide that another one is a copy.
+    private static Previous weakest(Collection<Previous> all) {
+        Previous marked = all.stream()
+                .filter(it -> !it.equals(UNMARKED))
+                .reduce(RunMarks::weaker)
+                .orElse(UNMARKED);
+        boolean isCopy = marked.sameBoot() && !marked.sameFiles();
+        return all.contains(UNMARKED) && !isCopy
+                ? new Previous(marked.brokerEpoch(), false, false, marked.writeCount())
+                : marked;
+    }
+
     private static Previous weaker(Previous one, Previous other) {
-        if (one.equals(UNMARKED) || other.equals(UNMARKED)) {
-            Previous marked = one.equals(UNMARKED) ? other : one;
-            return new Previous(marked.brokerEpoch(), false, false, marked.writeCount());
-        }
         return new Previous(
                 Math.min(one.brokerEpoch(), other.brokerEpoch()),
                 one.sameBoot() && other.sameBoot(),

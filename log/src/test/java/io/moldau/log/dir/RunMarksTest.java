@@ -73,6 +73,16 @@ class RunMarksTest {
     }
 
     @Test
+    void aNewDirectoryDoesNotMakeACopyLookLikeAPowerLoss() throws IOException {
+        kill(run(storage, DATA));
+        storage.delete(DATA.resolve(RunMarks.WITNESS));
+
+        assertThat(previous(storage, DATA, SECOND))
+                .returns(true, Previous::sameBoot)
+                .returns(false, Previous::sameFiles);
+    }
+
+    @Test
     void aKillWithinOneBootLeavesTheSameFiles() throws IOException {
         LogDirs dirs = run(storage, DATA);
         long reported = dirs.runMarks().writeCount();
