@@ -15,7 +15,10 @@ import java.nio.ByteBuffer;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +54,8 @@ public final class ReplicaMoves {
     private final DirectoryAssignments assignments;
     private final Map<Path, Uuid> directoryIds;
     private final ReplicationThrottle throttle;
+    /// Weak, because a deletion cancels a move without this class.
+    private final Set<FutureLog> caughtUp = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
     private final Time time;
     private final LongAdder movedBytes = new LongAdder();
     private final LongAdder completed = new LongAdder();
@@ -250,7 +255,8 @@ public final class ReplicaMoves {
             return 0;
         }
         if (!isAnnounced(partition, copy.logDir())) {
-            if (done == 0 || !throttle.isExceeded()) {
+            // The first step that catches up may be far above the limit, and has to wait for that.
+            if (!caughtUp.add(copy) || !throttle.isExceeded()) {
                 assignments.arriving(copy);
             }
             return SOON_NANOS;

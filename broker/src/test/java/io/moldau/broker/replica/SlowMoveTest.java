@@ -118,6 +118,8 @@ class SlowMoveTest {
             assertThat(assignments.isArriving(copy)).isFalse();
 
             time.advanceMillis(TimeUnit.HOURS.toMillis(2));
+            // Each turn of a busy log exceeds the limit again.
+            append.run();
             moves.work(copy, buffer);
             assertThat(assignments.isArriving(copy)).isTrue();
 
