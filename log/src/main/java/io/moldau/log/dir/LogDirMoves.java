@@ -17,6 +17,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -59,7 +60,12 @@ public final class LogDirMoves {
     /// @param current the log of each partition
     /// @param allOnline whether every log directory works, so that a partition that is in none is
     ///     in none indeed
-    void resume(LogDirectory directory, Function<TopicPartition, @Nullable PartitionLog> current, boolean allOnline)
+    /// @param lost receives those partitions; the metadata may already have them where their copy is
+    void resume(
+            LogDirectory directory,
+            Function<TopicPartition, @Nullable PartitionLog> current,
+            boolean allOnline,
+            Consumer<TopicIdPartition> lost)
             throws IOException {
         for (var found : directory.futures().entrySet()) {
             var path = found.getKey();
@@ -68,6 +74,7 @@ public final class LogDirMoves {
             if (log == null && !allOnline) {
                 orphans.put(path, FutureLog.topicId(storage, path));
             } else if (log == null) {
+                lost.accept(new TopicIdPartition(FutureLog.topicId(storage, path), partition));
                 var kept = path.resolveSibling(LogDirectory.strayName(partition, Uuid.random(random)));
                 LOG.warn(
                         "Setting aside the copy of a partition that no longer exists partition={} as={}",

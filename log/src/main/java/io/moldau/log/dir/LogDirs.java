@@ -234,7 +234,7 @@ public final class LogDirs implements AutoCloseable {
         for (var directory : directories) {
             if (directory.isOnline()) {
                 try {
-                    moves.resume(directory, logs::get, allOnline);
+                    moves.resume(directory, logs::get, allOnline, missingFolders::add);
                 } catch (IOException e) {
                     directory.fail("Listing unfinished moves failed", e);
                 }
@@ -301,8 +301,8 @@ public final class LogDirs implements AutoCloseable {
         return missingFolders.contains(new TopicIdPartition(log.topicId(), log.topicPartition()));
     }
 
-    /// The partitions that a directory remembered when it was opened, and whose folder was gone or has given way to
-    /// one that diverges from it.
+    /// The partitions that a directory remembered or had a copy of when it was opened, and whose folder was gone or
+    /// has given way to one that diverges from it.
     public Set<TopicIdPartition> missingFolders() {
         return Collections.unmodifiableSet(missingFolders);
     }

@@ -114,6 +114,18 @@ class TwoDirectoriesTest {
     }
 
     @Test
+    void aMoveWhoseSourceDirectoryIsGoneIsReportedAsMissing() throws IOException {
+        PartitionLog log = append(0, FIRST);
+        preparedMove(log);
+        dirs.close();
+
+        LogDirs next =
+                LogDirs.open(List.of(SECOND), disk, time, LogDirsConfig.defaults(new Random(1)), LogMetrics.NONE);
+
+        assertThat(next.missingFolders()).containsExactly(new TopicIdPartition(topicId, log.topicPartition()));
+    }
+
+    @Test
     void anOutdatedCopyDoesNotHideAMissingFolder() throws IOException {
         PartitionLog log = append(0, FIRST);
         Path source = log.directory();
