@@ -188,7 +188,9 @@ final class LogDirectory implements LogJournal {
                 continue;
             }
             var partition = new TopicPartition(matcher.group(1), Integer.parseInt(matcher.group(2)));
-            if (summaries.containsKey(partition) || !storage.isDirectory(path.resolve(name))) {
+            if (summaries.containsKey(partition)
+                    || !storage.existsOrThrow(path.resolve(name))
+                    || !storage.isDirectory(path.resolve(name))) {
                 continue;
             }
             if (recoveryPoints == null) {

@@ -19,8 +19,8 @@ class FailedLookUpTest {
     private Path data;
 
     @ParameterizedTest
-    @ValueSource(strings = {OffsetCheckpoint.LOG_START, "topic-0/partition.metadata"})
-    void aLogIsNotAdoptedWithoutItsStartOrItsTopicId(String name) throws IOException {
+    @ValueSource(strings = {OffsetCheckpoint.LOG_START, "topic-0/partition.metadata", "topic-1"})
+    void aDirectoryIsNotAdoptedWithoutALogOrItsStartOrTopicId(String name) throws IOException {
         var fixture = new LogFixture(new NioLogStorage(), data, new MockTime());
         fixture.append(fixture.batch(2));
         fixture.log().setHighWatermark(2);
@@ -28,7 +28,7 @@ class FailedLookUpTest {
         fixture.dirs().close();
         Files.delete(data.resolve(LogDirJournal.CHECKPOINT));
         Path file = data.resolve(name);
-        Files.delete(file);
+        Files.deleteIfExists(file);
         Files.createSymbolicLink(file, file);
 
         assertThatThrownBy(fixture::reopen).hasStackTraceContaining("'" + file + "': stat failed");
