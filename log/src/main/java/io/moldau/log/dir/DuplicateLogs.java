@@ -69,13 +69,13 @@ final class DuplicateLogs {
         return log.electionEpoch() >= other.electionEpoch() && compareRecords(log, other) > 0;
     }
 
-    /// For logs that are open. One whose records were all deleted has no epoch to compare.
     private static int compareRecords(PartitionLog log, PartitionLog other) {
-        return isEmpty(log) || isEmpty(other) || lastEpoch(log) == lastEpoch(other)
+        return lastEpoch(log) == lastEpoch(other)
                 ? BY_OFFSETS.compare(log, other)
                 : Integer.compare(lastEpoch(log), lastEpoch(other));
     }
 
+    /// A log whose records were all deleted has no epoch to compare.
     private static boolean isEmpty(PartitionLog log) {
         return lastEpoch(log) < 0 || log.logStartOffset() == log.logEndOffset();
     }
@@ -169,7 +169,7 @@ final class DuplicateLogs {
     }
 
     boolean isNotBehind(PartitionLog log, PartitionLog other) {
-        return holdsOnceOpen(log, other, () -> compareRecords(log, other) >= 0);
+        return holdsOnceOpen(log, other, () -> !hasLaterRecords(other, log));
     }
 
     /// @return false if one of the logs cannot be opened

@@ -109,7 +109,14 @@ final class FoundLogs {
             return duplicates.hasFolder(first) ? first : second;
         }
         Choice choice = duplicates.chooseByHistory(first, second);
-        if (choice.evidence() != Evidence.NONE && duplicates.isNotBehind(choice.current(), choice.other())) {
+        if (choice.evidence() == Evidence.NONE) {
+            return choice.current();
+        }
+        boolean confirmed = duplicates.isNotBehind(choice.current(), choice.other());
+        if (!confirmed || !duplicates.continues(choice.current(), choice.other())) {
+            missingFolders.add(idOf(choice.current()));
+        }
+        if (confirmed) {
             remove(choice.other());
             setOtherAside(choice);
         }

@@ -259,8 +259,12 @@ class TwoDirectoriesTest {
         assertThat(open().logs()).singleElement().returns(SECOND, PartitionLog::logDir);
     }
 
-    @Test
-    void deletedRecordsDoNotReturnWithAnUndelete() throws IOException {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void deletedRecordsDoNotReturnWithAnUndelete(int outdatedRecords) throws IOException {
+        for (int i = 1; i < outdatedRecords; i++) {
+            append(0, FIRST);
+        }
         runWithoutTheFirstDirectory();
         append(0, SECOND);
         PartitionLog emptied = append(0, SECOND);
@@ -338,7 +342,10 @@ class TwoDirectoriesTest {
         dirs.trash().add(append(0, SECOND).topicPartition());
         dirs.close();
 
-        assertThat(open().logs()).singleElement().returns(2L, PartitionLog::logEndOffset);
+        LogDirs next = open();
+
+        assertThat(next.logs()).singleElement().returns(2L, PartitionLog::logEndOffset);
+        assertThat(next.missingFolders()).hasSize(1);
     }
 
     @Test
