@@ -389,7 +389,7 @@ public final class PartitionRegistry implements AutoCloseable {
     }
 
     /// Whether the metadata has the replica in a directory that works, to which it had not come
-    /// yet when another one, which it is in, failed. A replica that is being added has nothing to leave behind.
+    /// yet when another one, which it is in, failed. A replica that is being added, or is in the trash, was not.
     boolean isLeftBehind(TopicIdPartition partition, PartitionRegistration registration) {
         if (registration.addingReplicas().contains(localId)
                 && !registration.isr().contains(localId)
@@ -398,8 +398,9 @@ public final class PartitionRegistry implements AutoCloseable {
         }
         Uuid directory = registration.directory(localId);
         return logs.directories().stream()
-                .anyMatch(state -> directory.equals(directoryIds.get(state.path()))
-                        && logs.moves().isOrphanIn(partition, state.path()));
+                        .anyMatch(state -> directory.equals(directoryIds.get(state.path()))
+                                && logs.moves().isOrphanIn(partition, state.path()))
+                && !logs.trash().topicIds().containsKey(TrashNames.of(partition.topicId(), partition.partition()));
     }
 
     boolean isUnderWay(FutureLog copy) {

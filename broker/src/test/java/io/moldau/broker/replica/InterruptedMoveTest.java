@@ -106,6 +106,17 @@ class InterruptedMoveTest {
     }
 
     @Test
+    void theCopyDoesNotBlockAnUndeleteOfTheReplicaThatWasAddedAgain() throws IOException {
+        afterTheSourceFailed(FIRST, List.of(1));
+        partitions.online(NAME).log().truncateFullyAndStartAt(1);
+        partitions.trash(NAME, FIRST.topicId());
+
+        partitions.becomeFollower(FIRST, registration(B, List.of()), SETTINGS);
+
+        assertThat(partitions.get(NAME)).isInstanceOf(HostedPartition.Online.class);
+    }
+
+    @Test
     void theCopyDoesNotBlockTheNextTopicOfThatName() throws IOException {
         assertThat(afterTheSourceFailed(RECREATED, List.of())).isInstanceOf(HostedPartition.Online.class);
     }
