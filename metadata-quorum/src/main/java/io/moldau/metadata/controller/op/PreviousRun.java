@@ -46,7 +46,11 @@ record PreviousRun(
     ///
     /// @param replicas those whose log is there
     /// @param isComplete whether that process can have left no log elsewhere, so that other replicas were empty
-    record Latest(End end, List<Uuid> directories, Set<Replica> replicas, boolean isComplete) {}
+    record Latest(End end, List<Uuid> directories, Set<Replica> replicas, boolean isComplete) {
+        boolean accountsFor(Uuid topicId, int partitionId) {
+            return isComplete || replicas.contains(new Replica(topicId, partitionId));
+        }
+    }
 
     /// @param existing the registration that is being replaced, null if there is none
     /// @param heardWriteCount the highest write count in that registration's heartbeats, 0 if none is known
@@ -119,12 +123,30 @@ record PreviousRun(
 
     /// The same with the evidence that applies to one replica of the broker.
     PreviousRun forReplica(int brokerId, Uuid topicId, int partitionId, PartitionRegistration partition) {
-        if (latest == null
-                || !latest.directories().contains(partition.directory(brokerId))
-                || !(latest.isComplete() || latest.replicas().contains(new Replica(topicId, partitionId)))) {
+        if (latest == null) {
             return this;
         }
-        return new PreviousRun(latest.end(), directories, hasAllDirectories, missing, null);
+        Uuid directory = partition.directory(brokerId);
+        if (latest.directories().contains(directory)) {
+            return latest.accountsFor(topicId, partitionId) ? withEnd(latest.end()) : this;
+        }
+        // After a reboot, this is the only sign of a copy that was taken while the process ran.
+        boolean missedCleanStop =
+                latest.end() == End.CLEAN && end == End.MACHINE_FAILED && !directory.equals(Uuid.ZERO);
+        return missedCleanStop ? withEnd(End.REPLACED) : this;
+    }
+
+    /// A deletion can cancel a move after its target was announced, and nothing corrects the directory in the trash.
+    PreviousRun forTrashedReplica(int brokerId, Uuid topicId, int partitionId, PartitionRegistration partition) {
+        return latest != null
+                        && latest.directories().contains(partition.directory(brokerId))
+                        && !latest.accountsFor(topicId, partitionId)
+                ? withEnd(End.REPLACED)
+                : forReplica(brokerId, topicId, partitionId, partition);
+    }
+
+    private PreviousRun withEnd(End other) {
+        return new PreviousRun(other, directories, hasAllDirectories, missing, null);
     }
 
     /// Whether the files of the broker's replica are gone, or older than what the previous process left.

@@ -166,6 +166,15 @@ class PreviousRunTest {
     }
 
     @Test
+    void aDirectoryThatMissedACleanStopIsTakenForACopyAfterAReboot() {
+        var other = latest(killed())
+                .setLogDirs(0, MetadataRecords.id(new Uuid(61, 0)))
+                .setPreviousBrokerEpoch(EPOCH);
+        assertThat(standings(with(killed().setSameBoot(false)).setLatestRun(other)))
+                .containsOnly(Standing.NONE);
+    }
+
+    @Test
     void aRemovedFolderAffectsOnlyItsPartitionEvenAfterACleanStop() {
         var request = with(killed())
                 .setPreviousBrokerEpoch(EPOCH)

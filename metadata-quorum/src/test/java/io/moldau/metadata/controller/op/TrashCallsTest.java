@@ -123,6 +123,20 @@ class TrashCallsTest {
     }
 
     @Test
+    void aReplicaWhoseLogIsNotInItsDirectoryDoesNotLeadAfterAnotherOneIsGone() {
+        delete("t", 0);
+        for (int broker = 0; broker < 2; broker++) {
+            var directories = List.of(new Uuid(60, broker));
+            Set<PreviousRun.Replica> logs = broker == 0 ? Set.of() : Set.of(new PreviousRun.Replica(ID, 0));
+            var latest = new PreviousRun.Latest(PreviousRun.End.CLEAN, directories, logs, false);
+            var previous = new PreviousRun(PreviousRun.End.KILLED, directories, false, Set.of(), latest);
+            apply(LeaderUpdates.brokerRestarted(image, broker, previous, SETTINGS));
+        }
+        undelete("t");
+        assertThat(partition().isr()).containsExactly(1, 2);
+    }
+
+    @Test
     void withoutACompleteReplicaThatRunsThereIsNoLeader() {
         delete("t", 0);
         restart(0, PreviousRun.End.REPLACED);
