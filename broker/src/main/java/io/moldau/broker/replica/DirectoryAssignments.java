@@ -175,7 +175,7 @@ public final class DirectoryAssignments implements MetadataPublisher, AutoClosea
         return failed == null ? null : directoryIds.get(failed);
     }
 
-    /// The replica is going to be in this copy's directory: the controller is told so now.
+    /// Reports this copy's directory to the controller, before the swap.
     void arriving(FutureLog copy) {
         TopicPartition partition = copy.log().topicPartition();
         if (arriving.put(partition, copy) != copy) {
