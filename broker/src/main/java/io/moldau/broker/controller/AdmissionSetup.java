@@ -2,6 +2,7 @@ package io.moldau.broker.controller;
 
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.lifecycle.PositionFile;
+import io.moldau.common.disk.StrictFiles;
 import io.moldau.metadata.MetadataQuorumConfig;
 import io.moldau.metadata.quorum.Voter;
 import io.moldau.metadata.quorum.admission.AdmissionSettings;
@@ -48,7 +49,7 @@ public final class AdmissionSetup {
                 // Of a dynamic quorum that was adopted, the controller with the newest metadata is the founder.
                 !voters.isEmpty()
                         || seeds.isFirstBootstrapServer()
-                        || Files.exists(directory.resolveSibling(AdoptedMetadata.FILE_NAME)),
+                        || StrictFiles.exists(directory.resolveSibling(AdoptedMetadata.FILE_NAME)),
                 standalone ? 0 : LISTEN_MS,
                 evidence(config.logDirs()));
     }

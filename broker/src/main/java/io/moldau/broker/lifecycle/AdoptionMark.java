@@ -36,7 +36,7 @@ public record AdoptionMark(long fingerprint, long lastChangeOffset, Uuid refused
     /// Empty if the directory has none.
     public static Optional<AdoptionMark> read(LogStorage storage, Path directory) throws IOException {
         Path file = directory.resolve(FILE_NAME);
-        if (!storage.exists(file)) {
+        if (!storage.existsOrThrow(file)) {
             return Optional.empty();
         }
         var fields = TEXT.matcher(new String(storage.readAll(file), StandardCharsets.UTF_8));

@@ -3,6 +3,7 @@ package io.moldau.broker.lifecycle;
 import io.moldau.common.MoldauVersion;
 import io.moldau.common.Uuid;
 import io.moldau.common.disk.NewerFormatException;
+import io.moldau.common.disk.StrictFiles;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
 import java.io.StringReader;
@@ -41,7 +42,7 @@ record MetaProperties(String clusterId, int nodeId, Uuid directoryId) {
     /// @throws IOException if it cannot be read
     static Optional<MetaProperties> read(Path directory) throws IOException {
         Path file = directory.resolve(FILE_NAME);
-        if (!Files.exists(file)) {
+        if (!StrictFiles.exists(file)) {
             return Optional.empty();
         }
         String content = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
@@ -96,7 +97,7 @@ record MetaProperties(String clusterId, int nodeId, Uuid directoryId) {
     ///
     /// @throws NewerFormatException if the stamp is above this release's levels
     static void checkStamp(LogStorage storage, Path directory) throws IOException {
-        if (storage.exists(directory.resolve(FILE_NAME))) {
+        if (storage.existsOrThrow(directory.resolve(FILE_NAME))) {
             stamp(directory, load(storage, directory));
         }
     }

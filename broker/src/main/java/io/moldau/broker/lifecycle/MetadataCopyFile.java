@@ -150,7 +150,7 @@ public final class MetadataCopyFile {
     }
 
     private boolean isSuperseded(Path file, MetadataImage image) throws IOException {
-        if (image.history().recovery().isNone() || !storage.exists(file)) {
+        if (image.history().recovery().isNone() || !storage.existsOrThrow(file)) {
             return false;
         }
         try (LogFile open = storage.open(file, LogStorage.Access.READ)) {

@@ -39,7 +39,7 @@ public final class PositionFile {
 
     private static Optional<Content> readAll(LogStorage storage, Path directory) throws IOException {
         Path file = directory.resolve(NAME);
-        if (!storage.exists(file)) {
+        if (!storage.existsOrThrow(file)) {
             return Optional.empty();
         }
         String content = new String(storage.readAll(file), StandardCharsets.UTF_8);

@@ -126,6 +126,16 @@ class DataDirectoriesTest {
                 .hasMessageContaining("Data directory " + temp.resolve("file") + " cannot be created");
     }
 
+    /// A link to itself stands in for a corrupt inode.
+    @Test
+    void anIdentityWhoseStatFailsIsNotReplaced() throws IOException {
+        Path file = Files.createDirectories(temp.resolve("b")).resolve("meta.properties");
+        Files.createSymbolicLink(file, file);
+
+        assertThat(open(1, null, "a", "b").failures()).containsOnlyKeys(temp.resolve("b"));
+        assertThat(file).isSymbolicLink();
+    }
+
     @Test
     void aPathThatIsNoDirectoryIsRefused() throws IOException {
         Files.writeString(temp.resolve("file"), "");

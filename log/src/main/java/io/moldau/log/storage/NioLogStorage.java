@@ -1,6 +1,7 @@
 package io.moldau.log.storage;
 
 import com.sun.nio.file.ExtendedOpenOption;
+import io.moldau.common.disk.StrictFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -87,10 +88,7 @@ public final class NioLogStorage implements LogStorage {
     @Override
     public boolean existsOrThrow(Path path) throws IOException {
         try {
-            Files.readAttributes(path, BasicFileAttributes.class);
-            return true;
-        } catch (NoSuchFileException _) {
-            return false;
+            return StrictFiles.exists(path);
         } catch (IOException e) {
             throw new DiskException(path, "stat", e);
         }

@@ -164,7 +164,8 @@ public final class Admission implements AutoCloseable {
         this.thread = new AdmissionThread(settings.nodeId(), this, faults);
     }
 
-    private static Phase firstPhase(AdmissionSettings settings, AdmissionFiles files, boolean hadLog) {
+    private static Phase firstPhase(AdmissionSettings settings, AdmissionFiles files, boolean hadLog)
+            throws IOException {
         if (files.isFounder()) {
             return Phase.FOUNDER;
         }

@@ -1,6 +1,7 @@
 package io.moldau.metadata.quorum.admission;
 
 import io.moldau.common.disk.DurableDirectories;
+import io.moldau.common.disk.StrictFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -32,11 +33,12 @@ public final class AdmissionFiles {
 
     /// Whether the directory has ever held an entry. A log that is damaged counts: it is refused when it is opened.
     public boolean hasLog() throws IOException {
-        if (Files.exists(directory.resolve("commit.mark")) || Files.exists(directory.resolve("voters.mark"))) {
+        if (StrictFiles.exists(directory.resolve("commit.mark"))
+                || StrictFiles.exists(directory.resolve("voters.mark"))) {
             return true;
         }
         Path raft = directory.resolve("raft");
-        if (!Files.isDirectory(raft)) {
+        if (!StrictFiles.isDirectory(raft)) {
             return false;
         }
         try (Stream<Path> files = Files.walk(raft, LOG_DEPTH)) {
@@ -46,12 +48,12 @@ public final class AdmissionFiles {
     }
 
     /// Whether its log is a partial copy.
-    public boolean isRecovering() {
-        return Files.exists(directory.resolve(RECOVERING)) && !isFounder();
+    public boolean isRecovering() throws IOException {
+        return StrictFiles.exists(directory.resolve(RECOVERING)) && !isFounder();
     }
 
-    boolean isFounder() {
-        return Files.exists(directory.resolve(FOUNDER));
+    boolean isFounder() throws IOException {
+        return StrictFiles.exists(directory.resolve(FOUNDER));
     }
 
     void markRecovering() throws IOException {
@@ -62,16 +64,16 @@ public final class AdmissionFiles {
         create(FOUNDER);
     }
 
-    boolean isSuperseded() {
-        return Files.exists(directory.resolve(SUPERSEDED));
+    boolean isSuperseded() throws IOException {
+        return StrictFiles.exists(directory.resolve(SUPERSEDED));
     }
 
     void markSuperseded() throws IOException {
         create(SUPERSEDED);
     }
 
-    boolean isOutdated() {
-        return Files.exists(directory.resolve(OUTDATED));
+    boolean isOutdated() throws IOException {
+        return StrictFiles.exists(directory.resolve(OUTDATED));
     }
 
     void markOutdated() throws IOException {

@@ -1,5 +1,6 @@
 package io.moldau.metadata.quorum.admission;
 
+import io.moldau.common.disk.StrictFiles;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.snapshot.ImageReader;
 import io.moldau.metadata.image.snapshot.ImageWriter;
@@ -36,7 +37,7 @@ public record AdoptedMetadata(AdoptedCopy copy, MetadataImage image) {
     ///
     /// @throws IOException if it is corrupt
     public static Optional<AdoptedMetadata> read(Path file) throws IOException {
-        if (!Files.exists(file)) {
+        if (!StrictFiles.exists(file)) {
             return Optional.empty();
         }
         byte[] bytes = Files.readAllBytes(file);

@@ -34,7 +34,7 @@ final class Succession {
     private volatile boolean superseded;
     private long notifiedNanos;
 
-    Succession(Path directory, AdmissionFiles files, Hazards hazards, long nowNanos) {
+    Succession(Path directory, AdmissionFiles files, Hazards hazards, long nowNanos) throws IOException {
         this.directory = directory;
         this.files = files;
         this.hazards = hazards;

@@ -5,6 +5,7 @@ import io.moldau.common.Uuid;
 import io.moldau.common.disk.DurableDirectories;
 import io.moldau.common.disk.FileFormat;
 import io.moldau.common.disk.NewerFormatException;
+import io.moldau.common.disk.StrictFiles;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.ByteBuffer;
@@ -74,7 +75,7 @@ public final class QuorumDirectory {
             throws IOException {
         DurableDirectories.create(path);
         Path file = path.resolve("quorum.properties");
-        if (!Files.exists(file)) {
+        if (!StrictFiles.exists(file)) {
             refuseOrphanedLog(path);
             var directory = new QuorumDirectory(
                     path,
@@ -107,7 +108,7 @@ public final class QuorumDirectory {
         }
         if (!directory.opened) {
             directory.removeHalfMadeLog();
-        } else if (!Files.isDirectory(directory.groupDirectory())) {
+        } else if (!StrictFiles.isDirectory(directory.groupDirectory())) {
             throw new IOException("the metadata log " + directory.groupDirectory() + " is gone, though " + file
                     + " says it was there: restore it, or move " + path
                     + " away to start as a voter that lost its disk and copies the log from the leader");
@@ -118,7 +119,7 @@ public final class QuorumDirectory {
     /// Without the file nobody knows whose log it is, and a new identity would begin other metadata.
     private static void refuseOrphanedLog(Path path) throws IOException {
         Path raft = path.resolve("raft");
-        if (!Files.isDirectory(raft)) {
+        if (!StrictFiles.isDirectory(raft)) {
             return;
         }
         try (Stream<Path> groups = Files.list(raft)) {
@@ -168,7 +169,7 @@ public final class QuorumDirectory {
     public static void checkStamp(Path path) throws NewerFormatException {
         Path file = path.resolve("quorum.properties");
         try {
-            if (Files.exists(file)) {
+            if (StrictFiles.exists(file)) {
                 read(file);
             }
         } catch (NewerFormatException e) {
@@ -212,7 +213,7 @@ public final class QuorumDirectory {
     /// A process that ended while Ratis made the directory leaves one that Ratis does not take any more.
     private void removeHalfMadeLog() throws IOException {
         Path group = groupDirectory();
-        if (!Files.isDirectory(group) || wasUsed(group)) {
+        if (!StrictFiles.isDirectory(group) || wasUsed(group)) {
             return;
         }
         try (Stream<Path> files = Files.walk(group)) {
@@ -319,7 +320,7 @@ public final class QuorumDirectory {
     /// @throws IOException if the file that says so is damaged, or is missing beside a log
     public static @Nullable Uuid clusterIdOf(Path path) throws IOException {
         Path file = path.resolve("quorum.properties");
-        if (!Files.exists(file)) {
+        if (!StrictFiles.exists(file)) {
             refuseOrphanedLog(path);
             return null;
         }

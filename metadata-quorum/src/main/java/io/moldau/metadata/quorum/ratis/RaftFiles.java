@@ -3,6 +3,7 @@ package io.moldau.metadata.quorum.ratis;
 import io.moldau.common.Uuid;
 import io.moldau.common.disk.DurableDirectories;
 import io.moldau.common.disk.NewerFormatException;
+import io.moldau.common.disk.StrictFiles;
 import io.moldau.metadata.image.snapshot.ImageReader;
 import io.moldau.metadata.quorum.Voter;
 import java.io.BufferedInputStream;
@@ -71,7 +72,7 @@ final class RaftFiles {
     /// @throws IOException if the files do not hold all that was there
     ImageReader.@Nullable Loaded check() throws IOException {
         Path current = group.resolve("current");
-        if (!Files.isDirectory(current)) {
+        if (!StrictFiles.isDirectory(current)) {
             voteMark.read();
             voteMark.write(new VoteMark.Vote(0, ""));
             return null;
@@ -184,7 +185,7 @@ final class RaftFiles {
     private List<Snapshot> snapshots() throws IOException {
         List<Snapshot> found = new ArrayList<>();
         Path path = group.resolve("sm");
-        if (Files.isDirectory(path)) {
+        if (StrictFiles.isDirectory(path)) {
             try (Stream<Path> files = Files.list(path)) {
                 for (Path file : files.toList()) {
                     Matcher matcher = SNAPSHOT.matcher(String.valueOf(file.getFileName()));
@@ -284,7 +285,7 @@ final class RaftFiles {
     }
 
     private static @Nullable Vote readVote(Path file) throws IOException {
-        if (!Files.exists(file)) {
+        if (!StrictFiles.exists(file)) {
             return null;
         }
         var properties = new Properties();
@@ -343,7 +344,7 @@ final class RaftFiles {
         if (sealed == null) {
             if (written != null) {
                 sealVoters(written.getTerm(), written.getIndex(), written.getConfigurationEntry());
-            } else if (Files.exists(file)) {
+            } else if (StrictFiles.exists(file)) {
                 throw new IOException(file + " is corrupt, and so is voters.mark: the voters are unknown");
             }
             return;
@@ -356,7 +357,7 @@ final class RaftFiles {
     }
 
     private static @Nullable LogEntryProto readVoters(Path file) throws IOException {
-        if (!Files.exists(file)) {
+        if (!StrictFiles.exists(file)) {
             return null;
         }
         try {

@@ -1,5 +1,6 @@
 package io.moldau.metadata.quorum.ratis;
 
+import io.moldau.common.disk.StrictFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -50,7 +51,7 @@ final class RaftNames {
     /// Before Ratis opens the log: it takes for durable what it reads, and a process that was killed may have written
     /// it a moment ago.
     void settle() throws IOException {
-        if (Files.isDirectory(log)) {
+        if (StrictFiles.isDirectory(log)) {
             finishExchange();
             forceFiles(list(log));
             made();
@@ -61,8 +62,8 @@ final class RaftNames {
     /// afterwards. A process that ended in between has none; the log is still whole then, so the old ones do.
     private void finishExchange() throws IOException {
         for (Path path : list(group)) {
-            if (path.getFileName().toString().startsWith(ASIDE) && Files.isDirectory(path)) {
-                if (Files.isDirectory(snapshots)) {
+            if (path.getFileName().toString().startsWith(ASIDE) && StrictFiles.isDirectory(path)) {
+                if (StrictFiles.isDirectory(snapshots)) {
                     FileUtils.deleteFully(path);
                 } else {
                     DurableFiles.rename(path, snapshots);

@@ -2,6 +2,7 @@ package io.moldau.metadata.quorum.ratis;
 
 import io.moldau.common.Uuid;
 import io.moldau.common.disk.DurableDirectories;
+import io.moldau.common.disk.StrictFiles;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.snapshot.ImageWriter;
 import io.moldau.metadata.quorum.Voter;
@@ -50,7 +51,7 @@ public final class RecoveredDirectory {
     /// The files that a controller locks while its log is open.
     public List<Path> lockFiles() throws IOException {
         Path raft = data.resolve(NAME).resolve("raft");
-        if (!Files.isDirectory(raft)) {
+        if (!StrictFiles.isDirectory(raft)) {
             return List.of();
         }
         try (Stream<Path> groups = Files.list(raft)) {
@@ -81,9 +82,9 @@ public final class RecoveredDirectory {
         write(QuorumDirectory.open(unfinished, nodeId, image.cluster().clusterId(), directoryId, random), image);
         Path current = data.resolve(NAME);
         Optional<Path> kept = Optional.empty();
-        if (Files.exists(current)) {
+        if (StrictFiles.exists(current)) {
             int number = 1;
-            while (Files.exists(data.resolve(KEPT + number))) {
+            while (StrictFiles.exists(data.resolve(KEPT + number))) {
                 number++;
             }
             kept = Optional.of(data.resolve(KEPT + number));

@@ -2,6 +2,7 @@ package io.moldau.metadata.quorum.ratis;
 
 import io.moldau.common.Uuid;
 import io.moldau.common.disk.FileFormat;
+import io.moldau.common.disk.StrictFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -38,7 +39,7 @@ final class SealedFile {
     /// The content; null if there is none that can be believed.
     @Nullable
     ByteBuffer read() throws IOException {
-        if (!Files.exists(path)) {
+        if (!StrictFiles.exists(path)) {
             return null;
         }
         ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(path));
@@ -69,7 +70,7 @@ final class SealedFile {
     ///
     /// @param room for the largest content there will ever be
     void overwrite(byte[] content, int room) throws IOException {
-        boolean isNew = !Files.exists(path);
+        boolean isNew = !StrictFiles.exists(path);
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             ByteBuffer bytes = sealed(content, HEAD + room);
             while (bytes.hasRemaining()) {

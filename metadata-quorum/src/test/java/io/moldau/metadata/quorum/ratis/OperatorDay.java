@@ -218,9 +218,12 @@ public final class OperatorDay implements Callable<Optional<String>> {
         story.add("all start");
         quorum.start(IDS);
         awaitServingOrExplained();
-        List<Integer> recovering = IDS.stream()
-                .filter(id -> new AdmissionFiles(quorum.directory(id)).isRecovering())
-                .toList();
+        var recovering = new ArrayList<Integer>();
+        for (int id : IDS) {
+            if (new AdmissionFiles(quorum.directory(id)).isRecovering()) {
+                recovering.add(id);
+            }
+        }
         if (recovering.size() > 1) {
             story.add("resume " + recovering);
             for (int id : recovering) {

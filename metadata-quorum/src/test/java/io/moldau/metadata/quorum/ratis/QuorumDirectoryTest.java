@@ -37,6 +37,16 @@ class QuorumDirectoryTest {
         assertThatIOException().isThrownBy(this::open).withMessageContaining("there is a metadata log");
     }
 
+    /// A link to itself stands in for a corrupt inode.
+    @ParameterizedTest
+    @ValueSource(strings = {"quorum.properties", "raft"})
+    void aFileWhoseStatFailsDoesNotMakeTheDirectoryNew(String name) throws IOException {
+        Path file = Files.createSymbolicLink(path.resolve(name), path.resolve(name));
+
+        assertThatIOException().isThrownBy(this::open).withMessageContaining(file.toString());
+        assertThat(file).isSymbolicLink();
+    }
+
     @Test
     void theStampIsAVersionThatOlderReleasesRefuseAndNeverGoesDown() throws IOException {
         Path file = path.resolve("quorum.properties");
