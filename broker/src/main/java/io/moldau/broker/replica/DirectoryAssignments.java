@@ -13,6 +13,8 @@ import io.moldau.metadata.image.LocalReplicaChanges;
 import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
+import io.moldau.metadata.image.TrashImage;
+import io.moldau.metadata.image.TrashedTopic;
 import io.moldau.metadata.image.loader.LoaderManifest;
 import io.moldau.metadata.image.publisher.MetadataPublisher;
 import io.moldau.metadata.partition.PartitionRegistration;
@@ -30,6 +32,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,14 +66,13 @@ public final class DirectoryAssignments implements MetadataPublisher, AutoClosea
     /// The copies that are about to take their log's place, unless their move has been cancelled since.
     private final Map<TopicPartition, FutureLog> arriving = new ConcurrentHashMap<>();
 
-    /// Directories that failed with replicas whose arrival elsewhere had been announced.
-    private final Map<TopicPartition, Path> lost = new ConcurrentHashMap<>();
-
     /// Replicas whose log cannot be used, or has not been copied again yet.
     private final Set<TopicPartition> withoutLog = ConcurrentHashMap.newKeySet();
 
     // Owned by the mailbox.
     private final SequencedMap<Key, Uuid> wanted = new LinkedHashMap<>();
+    private final Map<Key, Uuid> wantedInTrash = new LinkedHashMap<>();
+    private TrashImage trash = TrashImage.EMPTY;
     private boolean waiting;
     private boolean closed;
 
@@ -94,6 +96,10 @@ public final class DirectoryAssignments implements MetadataPublisher, AutoClosea
         this.timer = timer;
         this.executor = executor;
         this.mailbox = new Mailbox(faults);
+        partitions.onTrashed(id -> mailbox.submit(() -> {
+            lookInTrash(id);
+            go();
+        }));
     }
 
     @Override
@@ -103,6 +109,9 @@ public final class DirectoryAssignments implements MetadataPublisher, AutoClosea
 
     @Override
     public void onMetadataUpdate(MetadataDelta delta, MetadataImage newImage, LoaderManifest manifest) {
+        if (newImage.trash() != delta.base().trash()) {
+            mailbox.submit(() -> onTrashChange(newImage.trash()));
+        }
         LocalReplicaChanges changes = delta.topicsDelta().localChanges(partitions.localId());
         if (changes.isEmpty()) {
             return;
@@ -111,11 +120,37 @@ public final class DirectoryAssignments implements MetadataPublisher, AutoClosea
         for (TopicIdPartition id : changes.deleted()) {
             found.put(new Key(id.topicId(), id.partition()), null);
             arriving.remove(id.topicPartition());
-            lost.remove(id.topicPartition());
         }
         changes.leaders().forEach((id, registration) -> look(id, registration, found));
         changes.followers().forEach((id, registration) -> look(id, registration, found));
         take(found);
+    }
+
+    private void onTrashChange(TrashImage changed) {
+        TrashImage before = trash;
+        trash = changed;
+        wantedInTrash.keySet().removeIf(key -> !changed.contains(key.topicId()));
+        for (TrashedTopic topic : changed.topics()) {
+            if (topic != before.topic(topic.id())) {
+                for (int index : topic.topic().partitions().keySet()) {
+                    lookInTrash(new TopicIdPartition(topic.id(), new TopicPartition(topic.name(), index)));
+                }
+            }
+        }
+        go();
+    }
+
+    /// A deletion can come before the first assignment, or cancel a move that was announced.
+    private void lookInTrash(TopicIdPartition id) {
+        PartitionRegistration registration = trash.partition(id.topicId(), id.partition());
+        var key = new Key(id.topicId(), id.partition());
+        wantedInTrash.remove(key);
+        if (registration != null
+                && registration.replicas().contains(partitions.localId())
+                && ofClosed(id, registration) instanceof Uuid directory
+                && !directory.equals(registration.directory(partitions.localId()))) {
+            wantedInTrash.put(key, directory);
+        }
     }
 
     private void take(Map<Key, @Nullable Uuid> found) {
@@ -146,7 +181,7 @@ public final class DirectoryAssignments implements MetadataPublisher, AutoClosea
                         arriving.get(id.topicPartition()) instanceof FutureLog copy && partitions.isUnderWay(copy)
                                 ? copy.logDir()
                                 : it.log().logDir());
-            case HostedPartition.Offline ignored -> ofOffline(id, registration);
+            case HostedPartition.Offline ignored -> ofClosed(id, registration);
             case HostedPartition.None ignored -> null;
         };
     }
@@ -165,14 +200,9 @@ public final class DirectoryAssignments implements MetadataPublisher, AutoClosea
         }
     }
 
-    /// A replica that the metadata has in a directory that works, while it is in one that failed:
-    /// in that, else null.
-    private @Nullable Uuid ofOffline(TopicIdPartition partition, PartitionRegistration registration) {
-        Path failed = lost.get(partition.topicPartition());
-        if (failed == null && partitions.isLeftBehind(partition, registration)) {
-            failed = partitions.failedDirectory();
-        }
-        return failed == null ? null : directoryIds.get(failed);
+    private @Nullable Uuid ofClosed(TopicIdPartition id, PartitionRegistration registration) {
+        Path directory = partitions.directoryOfClosed(id, registration);
+        return directory == null ? null : directoryIds.get(directory);
     }
 
     /// Reports this copy's directory to the controller, before the swap.
@@ -194,15 +224,6 @@ public final class DirectoryAssignments implements MetadataPublisher, AutoClosea
         }
     }
 
-    /// The directory failed that the replica was about to leave. Says so if the controller may
-    /// believe it has left.
-    void lost(TopicPartition partition, Path directory) {
-        if (arriving.remove(partition) != null) {
-            lost.put(partition, directory);
-            lookAgain(partition);
-        }
-    }
-
     private void lookAgain(TopicPartition partition) {
         TopicImage topic = partitions.image().topics().topic(partition.topic());
         PartitionRegistration registration = topic == null ? null : topic.partition(partition.partition());
@@ -214,7 +235,7 @@ public final class DirectoryAssignments implements MetadataPublisher, AutoClosea
     }
 
     private void go() {
-        if (closed || waiting || wanted.isEmpty()) {
+        if (closed || waiting || (wanted.isEmpty() && wantedInTrash.isEmpty())) {
             return;
         }
         waiting = true;
@@ -241,7 +262,8 @@ public final class DirectoryAssignments implements MetadataPublisher, AutoClosea
                 .setBrokerEpoch(brokerEpoch.getAsLong());
         var directories = new HashMap<Uuid, DirectoryData>();
         var topics = new HashMap<Key, TopicData>();
-        wanted.entrySet().stream().limit(MOST_PER_REQUEST).forEach(it -> {
+        var all = Stream.concat(wanted.entrySet().stream(), wantedInTrash.entrySet().stream());
+        all.limit(MOST_PER_REQUEST).forEach(it -> {
             DirectoryData directory = directories.computeIfAbsent(it.getValue(), id -> {
                 var data = new DirectoryData().setId(id);
                 request.directories().add(data);

@@ -31,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,6 +56,7 @@ public final class PartitionRegistry implements AutoCloseable {
     private final ProduceLatency produceLatency;
     private final OpenRetries openRetries;
     private volatile LogRemovals removals;
+    private volatile Consumer<TopicIdPartition> onTrashed = _ -> {};
     private final Map<TopicPartition, HostedPartition> hosted = new ConcurrentHashMap<>();
 
     /// The logs that are on their way to the trash, by their names there.
@@ -145,6 +147,11 @@ public final class PartitionRegistry implements AutoCloseable {
     /// To be called before any metadata is published.
     public void readTierFrom(RemoteLog remote) {
         services.remote().set(remote);
+    }
+
+    /// The listener is called once a deleted replica's log can no longer change its directory.
+    void onTrashed(Consumer<TopicIdPartition> listener) {
+        onTrashed = listener;
     }
 
     /// Limits what is fetched for replicas that the balancer is adding.
@@ -390,7 +397,7 @@ public final class PartitionRegistry implements AutoCloseable {
 
     /// Whether the metadata has the replica in a directory that works, to which it had not come
     /// yet when another one, which it is in, failed. A replica that is being added, or is in the trash, was not.
-    boolean isLeftBehind(TopicIdPartition partition, PartitionRegistration registration) {
+    private boolean isLeftBehind(TopicIdPartition partition, PartitionRegistration registration) {
         if (registration.addingReplicas().contains(localId)
                 && !registration.isr().contains(localId)
                 && !registration.elr().contains(localId)) {
@@ -407,14 +414,29 @@ public final class PartitionRegistry implements AutoCloseable {
         return logs.moves().of(copy.log().topicPartition()) == copy;
     }
 
-    /// A log directory that does not work, null if all do.
+    /// The log directory of a replica that is offline or in the trash. Null if it is unknown, or if the metadata
+    /// names one that does not work: the current log may be there, and one that is found elsewhere outdated.
     @Nullable
-    Path failedDirectory() {
-        return logs.directories().stream()
-                .filter(LogDirState.Offline.class::isInstance)
-                .map(LogDirState::path)
-                .findFirst()
-                .orElse(null);
+    Path directoryOfClosed(TopicIdPartition id, PartitionRegistration registration) {
+        Uuid named = registration.directory(localId);
+        if (!named.equals(Uuid.ZERO)
+                && directories(LogDirState.Online.class).noneMatch(path -> named.equals(directoryIds.get(path)))) {
+            return null;
+        }
+        PartitionLog log = logs.get(id.topicPartition());
+        if (log == null || !log.topicId().equals(id.topicId())) {
+            log = logs.trash().get(id.topicId(), id.partition());
+        }
+        if (log != null) {
+            return log.logDir();
+        }
+        return isLeftBehind(id, registration)
+                ? directories(LogDirState.Offline.class).findFirst().orElse(null)
+                : null;
+    }
+
+    private Stream<Path> directories(Class<? extends LogDirState> state) {
+        return logs.directories().stream().filter(state::isInstance).map(LogDirState::path);
     }
 
     void delete(TopicPartition partition) {
@@ -433,9 +455,7 @@ public final class PartitionRegistry implements AutoCloseable {
     /// Touches no file. If the replica is assigned here again, it gets a new log in a directory that works.
     private void forgetIfInFailedDirectory(TopicPartition partition) {
         if (logs.get(partition) instanceof PartitionLog log
-                && logs.directories().stream()
-                        .anyMatch(state -> state instanceof LogDirState.Offline
-                                && state.path().equals(log.logDir()))) {
+                && directories(LogDirState.Offline.class).anyMatch(log.logDir()::equals)) {
             removals.finish(partition);
             removals.add(partition, () -> removeFiles(partition, logs::setAside));
         }
@@ -452,6 +472,7 @@ public final class PartitionRegistry implements AutoCloseable {
                 logs.trash().add(partition);
             } finally {
                 trashing.remove(name);
+                onTrashed.accept(new TopicIdPartition(topicId, partition));
             }
         };
         if (!remove(partition, move)) {

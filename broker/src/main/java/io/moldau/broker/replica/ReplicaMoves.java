@@ -206,8 +206,7 @@ public final class ReplicaMoves {
     public long work(FutureLog copy, ByteBuffer buffer) {
         TopicPartition partition = copy.log().topicPartition();
         try {
-            if (!(partitions.get(partition) instanceof HostedPartition.Online)
-                    && logs.moves().of(partition) == copy) {
+            if (!(partitions.get(partition) instanceof HostedPartition.Online) && partitions.isUnderWay(copy)) {
                 // Found at the start, and the metadata has not come yet.
                 return LATER_NANOS;
             }
@@ -227,9 +226,7 @@ public final class ReplicaMoves {
             cancel(partition);
         }
         failed.increment();
-        if (partitions.get(partition) instanceof HostedPartition.Online) {
-            assignments.settled(partition);
-        }
+        assignments.settled(partition);
         return ENDED;
     }
 
@@ -300,7 +297,7 @@ public final class ReplicaMoves {
     private void directoryFailed(LogDirState.Offline directory) {
         for (FutureLog copy : underWay()) {
             if (copy.log().logDir().equals(directory.path())) {
-                assignments.lost(copy.log().topicPartition(), directory.path());
+                assignments.settled(copy.log().topicPartition());
             }
         }
     }

@@ -1,6 +1,7 @@
 package io.moldau.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.common.FaultHandler;
 import io.moldau.common.TopicIdPartition;
@@ -10,9 +11,11 @@ import io.moldau.common.time.HashedWheelTimer;
 import io.moldau.log.FutureLog;
 import io.moldau.log.LogConfig;
 import io.moldau.log.LogMetrics;
+import io.moldau.log.PartitionLog;
 import io.moldau.log.dir.LogDirs;
 import io.moldau.log.dir.LogDirsConfig;
 import io.moldau.log.storage.SimulatedStorage;
+import io.moldau.log.storage.StorageException;
 import io.moldau.metadata.channel.NodeToController;
 import io.moldau.metadata.controller.TestImages;
 import io.moldau.metadata.image.MetadataDelta;
@@ -20,8 +23,10 @@ import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.loader.LoaderManifest;
 import io.moldau.metadata.partition.LeaderRecoveryState;
 import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.TopicRecord;
+import io.moldau.metadata.record.TrashTopicRecord;
 import io.moldau.testing.MockTime;
 import io.moldau.wire.message.AssignReplicasToDirsRequestData;
 import java.io.IOException;
@@ -96,6 +101,64 @@ class InterruptedMoveTest {
     }
 
     @Test
+    void aDeletionWithdrawsTheAnnouncementUntilTheTrashShowsThat() {
+        partitions.trash(NAME, FIRST.topicId());
+        publishTrashed(B);
+        assertThat(nextRequests()).containsOnly(IDS.get(A));
+
+        publishTrashed(A);
+        assertThat(nextRequests()).isEmpty();
+    }
+
+    @Test
+    void aMoveThatFinishesJustAfterTheDeletionKeepsItsTarget() {
+        publishTrashed(B);
+        assertThat(nextRequests()).containsOnly(IDS.get(A));
+        FutureLog copy = moves.underWay().iterator().next();
+        copy.prepare();
+        assertThat(logs.moves().finish(copy)).isTrue();
+
+        partitions.trash(NAME, FIRST.topicId());
+
+        assertThat(nextRequests()).isEmpty();
+    }
+
+    @Test
+    void aLogInTheTrashIsNotAssignedAwayFromADirectoryThatDoesNotWork() {
+        partitions.trash(NAME, FIRST.topicId());
+        failAppendsIn(B);
+
+        publishTrashed(B);
+
+        assertThat(nextRequests()).isEmpty();
+    }
+
+    @Test
+    void aSourceThatFailsIsReported() {
+        failAppendsIn(A);
+
+        assertThat(nextRequests()).containsOnly(IDS.get(A));
+    }
+
+    @Test
+    void anUndeleteReportsTheFailedSource() {
+        partitions.trash(NAME, FIRST.topicId());
+        failAppendsIn(A);
+
+        publish(FIRST, registration(B, List.of()));
+
+        assertThat(nextRequests()).containsOnly(IDS.get(A));
+    }
+
+    private void failAppendsIn(Path directory) {
+        var other = new TopicIdPartition(new Uuid(3, 3), new TopicPartition("other", 0));
+        logs.prefer(other.topicPartition(), directory);
+        PartitionLog log = logs.getOrCreate(other, LogConfig.DEFAULTS);
+        disk.failWrites(1);
+        assertThatThrownBy(() -> log.truncateFullyAndStartAt(1)).isInstanceOf(StorageException.class);
+    }
+
+    @Test
     void theCopyKeepsTheReplicaOfflineIfItsSourceHasFailed() throws IOException {
         assertThat(afterTheSourceFailed(FIRST, List.of())).isInstanceOf(HostedPartition.Offline.class);
     }
@@ -146,14 +209,30 @@ class InterruptedMoveTest {
     }
 
     private void publish(TopicIdPartition id, PartitionRegistration registration) {
+        MetadataDelta delta = creation(id, registration);
+        image = delta.apply(image.provenance());
+        partitions.becomeFollower(id, registration, SETTINGS);
+        assignments.onMetadataUpdate(delta, image, new LoaderManifest.Snapshot(image.provenance(), 0));
+    }
+
+    private void publishTrashed(Path directory) {
+        MetadataDelta deletion = creation(FIRST, registration(directory, List.of()));
+        deletion.replay(MetadataRecord.newBuilder()
+                .setTrashTopic(TrashTopicRecord.newBuilder().setTopicId(MetadataRecords.id(FIRST.topicId())))
+                .build());
+        MetadataImage before = image;
+        image = deletion.apply(image.provenance());
+        assignments.onMetadataUpdate(
+                MetadataDelta.between(before, image), image, new LoaderManifest.Snapshot(image.provenance(), 0));
+    }
+
+    private static MetadataDelta creation(TopicIdPartition id, PartitionRegistration registration) {
         var topicId = MetadataRecords.id(id.topicId());
         var delta = new MetadataDelta(TestImages.empty());
         delta.replay(MetadataRecords.of(
                 TopicRecord.newBuilder().setName(id.topic()).setTopicId(topicId).build()));
         delta.replay(MetadataRecords.of(registration.toRecord(topicId, 0)));
-        image = delta.apply(image.provenance());
-        partitions.becomeFollower(id, registration, SETTINGS);
-        assignments.onMetadataUpdate(delta, image, new LoaderManifest.Snapshot(image.provenance(), 0));
+        return delta;
     }
 
     /// The directories that the controller has been asked for since the last call.

@@ -89,6 +89,10 @@ public final class LogTrash {
         return Collections.unmodifiableCollection(trashed.values());
     }
 
+    public @Nullable PartitionLog get(Uuid topicId, int partition) {
+        return trashed.get(TrashNames.of(topicId, partition));
+    }
+
     /// The topic ids of its logs by their names here, with those that could not be renamed yet.
     public Map<TopicPartition, Uuid> topicIds() {
         var ids = new TreeMap<TopicPartition, Uuid>();

@@ -8,6 +8,7 @@ import io.moldau.metadata.controller.ReplicaReports;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
+import io.moldau.metadata.image.TrashedTopic;
 import io.moldau.metadata.partition.LeaderElector;
 import io.moldau.metadata.partition.PartitionChange;
 import io.moldau.metadata.partition.PartitionRegistration;
@@ -49,7 +50,8 @@ public final class AssignReplicasToDirs {
                 var partitions = new ArrayList<AssignReplicasToDirsResponseData.PartitionData>();
                 for (var partition : topic.partitions()) {
                     Errors error = existing == null
-                            ? Errors.UNKNOWN_TOPIC_ID
+                            ? assignInTrash(
+                                    image, broker, topic.topicId(), partition.partitionIndex(), directory.id(), records)
                             : assign(
                                     image,
                                     broker,
@@ -97,6 +99,32 @@ public final class AssignReplicasToDirs {
                 .directory(broker.id(), directory);
         if (!image.cluster().hasOnlineDirectory(broker.id(), directory)) {
             change.lost(broker.id()).mode(rules.mode());
+        }
+        change.build().ifPresent(records::add);
+        return Errors.NONE;
+    }
+
+    /// A deletion can cancel a move whose target was already assigned. Elections are left to the undelete.
+    private Errors assignInTrash(
+            MetadataImage image,
+            BrokerRegistration broker,
+            Uuid topicId,
+            int partitionId,
+            Uuid directory,
+            List<MetadataRecord> records) {
+        TrashedTopic trashed = image.trash().topic(topicId);
+        PartitionRegistration partition = image.trash().partition(topicId, partitionId);
+        if (trashed == null
+                || partition == null
+                || !partition.replicas().contains(broker.id())
+                || directory.equals(PartitionRegistration.LOST)) {
+            return Errors.UNKNOWN_TOPIC_ID;
+        }
+        PartitionRules rules = new TopicRules(image, settings).of(trashed.settings());
+        var change = new PartitionChange(partition, topicId, partitionId, id -> id == partition.leader(), rules)
+                .directory(broker.id(), directory);
+        if (!image.cluster().hasOnlineDirectory(broker.id(), directory)) {
+            change.lost(broker.id());
         }
         change.build().ifPresent(records::add);
         return Errors.NONE;

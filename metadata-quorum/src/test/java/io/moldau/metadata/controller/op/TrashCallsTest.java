@@ -15,10 +15,12 @@ import io.moldau.metadata.message.UndeleteTopicRequest;
 import io.moldau.metadata.message.UndeleteTopicResponse;
 import io.moldau.metadata.partition.LeaderRecoveryState;
 import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.metadata.record.BrokerRegistrationChangeRecord;
 import io.moldau.metadata.record.FeatureLevelRecord;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.TopicRecord;
+import io.moldau.wire.message.AssignReplicasToDirsRequestData;
 import io.moldau.wire.message.DeleteTopicsRequestData;
 import java.util.List;
 import java.util.Set;
@@ -134,6 +136,50 @@ class TrashCallsTest {
         }
         undelete("t");
         assertThat(partition().isr()).containsExactly(1, 2);
+    }
+
+    @Test
+    void theDirectoryOfAReplicaInTheTrashCanBeCorrected() {
+        var source = new Uuid(61, 0);
+        apply(List.of(MetadataRecords.of(BrokerRegistrationChangeRecord.newBuilder()
+                .setBrokerId(0)
+                .setBrokerEpoch(100)
+                .setReplaceLogDirs(true)
+                .addAllLogDirs(MetadataRecords.ids(List.of(new Uuid(60, 0), source)))
+                .build())));
+        delete("t", 0);
+
+        assign(0, source);
+        assertThat(image.trash().partition(ID, 0).isr()).isEqualTo(REPLICAS);
+        assertThat(image.trash().partition(ID, 0).leaderEpoch()).isEqualTo(4);
+
+        apply(LeaderUpdates.directoriesFailed(image, 0, List.of(source), SETTINGS));
+        undelete("t");
+        assertThat(partition().isr()).containsExactly(1, 2);
+    }
+
+    @Test
+    void aReplicaInTheTrashIsLostIfItsDirectoryHasFailedBeforeTheCorrection() {
+        delete("t", 0);
+
+        assign(0, new Uuid(61, 0));
+
+        undelete("t");
+        assertThat(partition().leader()).isEqualTo(1);
+        assertThat(partition().isr()).containsExactly(1, 2);
+    }
+
+    private void assign(int broker, Uuid directory) {
+        var topic = new AssignReplicasToDirsRequestData.TopicData()
+                .setTopicId(ID)
+                .setPartitions(List.of(new AssignReplicasToDirsRequestData.PartitionData()));
+        var request = new AssignReplicasToDirsRequestData()
+                .setBrokerId(broker)
+                .setBrokerEpoch(100 + broker)
+                .setDirectories(List.of(new AssignReplicasToDirsRequestData.DirectoryData()
+                        .setId(directory)
+                        .setTopics(List.of(topic))));
+        run(new AssignReplicasToDirs(SETTINGS).plan(image, request));
     }
 
     @Test
