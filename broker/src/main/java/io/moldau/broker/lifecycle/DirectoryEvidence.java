@@ -32,13 +32,14 @@ public final class DirectoryEvidence implements MetadataPublisher {
     /// About 250 kB of a registration. With more, every replica of the broker counts as lost.
     private static final int MAX_MISSING = 10_000;
 
-    /// About 300 kB, and up to three bytes for each further partition. The weakest evidence counts for the rest.
-    private static final int MAX_LISTED_TOPICS = 10_000;
+    /// So many logs fit the smallest frame limit of a controller. The rest count as lost if a directory is.
+    static final int MAX_LISTED = 200_000;
 
     private final int brokerId;
     private final Uuid incarnation;
     private final LogDirs logs;
-    private final @Nullable LatestRun latestRun;
+    /// Released at the registration, which outdates it.
+    private volatile @Nullable LatestRun latestRun;
 
     /// @param incarnation this process registers with
     /// @param logs that have just been opened
@@ -47,9 +48,8 @@ public final class DirectoryEvidence implements MetadataPublisher {
         this.brokerId = brokerId;
         this.incarnation = incarnation;
         this.logs = logs;
-        this.latestRun = logs.latestDirectories()
-                .map(latest -> toMessage(latest, directoryIds))
-                .orElse(null);
+        this.latestRun =
+                logs.inventory().map(latest -> toMessage(latest, directoryIds)).orElse(null);
     }
 
     public void addTo(RegisterBrokerRequest.Builder registration) {
@@ -60,13 +60,13 @@ public final class DirectoryEvidence implements MetadataPublisher {
         if (previous.wasInvalidated()) {
             registration.setAbandonedLeaderEpoch(logs.highestLeaderEpoch());
         }
-        if (latestRun != null) {
-            registration.setLatestRun(latestRun);
+        if (latestRun instanceof LatestRun latest) {
+            registration.setLatestRun(latest);
         }
         logs.missingFolders().stream().limit(MAX_MISSING).forEach(id -> registration.addMissingReplicas(toMessage(id)));
     }
 
-    private static LatestRun toMessage(LatestDirectories latest, Map<Path, Uuid> directoryIds) {
+    static LatestRun toMessage(LatestDirectories latest, Map<Path, Uuid> directoryIds) {
         var message = LatestRun.newBuilder()
                 .setPreviousBrokerEpoch(latest.previousBrokerEpoch())
                 .setRun(toMessage(latest.previous()))
@@ -77,12 +77,13 @@ public final class DirectoryEvidence implements MetadataPublisher {
             }
         });
         var topics = new LinkedHashMap<Uuid, TopicReplicas.Builder>();
-        for (TopicIdPartition id : latest.replicas()) {
+        int listed = Math.min(latest.replicas().size(), MAX_LISTED);
+        for (TopicIdPartition id : latest.replicas().subList(0, listed)) {
             topics.computeIfAbsent(
                             id.topicId(), it -> TopicReplicas.newBuilder().setTopicId(MetadataRecords.id(it)))
                     .addPartitionIds(id.partition());
         }
-        topics.values().stream().limit(MAX_LISTED_TOPICS).forEach(message::addReplicas);
+        topics.values().forEach(message::addReplicas);
         return message.build();
     }
 
@@ -116,6 +117,7 @@ public final class DirectoryEvidence implements MetadataPublisher {
         BrokerRegistration broker = newImage.cluster().broker(brokerId);
         if (broker != null && broker.incarnationId().equals(incarnation)) {
             logs.runMarks().registered(broker.epoch());
+            latestRun = null;
         }
     }
 }

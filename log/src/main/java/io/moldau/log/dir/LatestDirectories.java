@@ -9,12 +9,12 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The log directories with the latest evidence of the previous process, if others are new, repaired or restored.
-/// Those others then need not cost the replicas in these their eligibility.
+/// The log directories with the latest evidence of the previous process, and their logs. Others that are new, repaired,
+/// restored or removed then need not cost those logs their eligibility.
 ///
 /// @param previousBrokerEpoch as [LogDirs#previousBrokerEpoch], of these directories alone
 /// @param replicas those with a log in these directories; the metadata names the target of a move too early for that
-/// @param othersAreEmpty whether no directory has failed, now or in the previous run, and the others have no logs
+/// @param othersAreEmpty whether no directory failed in the previous run, and no log was found in the others
 public record LatestDirectories(
         List<Path> paths,
         long previousBrokerEpoch,
@@ -31,7 +31,7 @@ public record LatestDirectories(
             .thenComparing(it -> it.previous().sameFiles())
             .thenComparingLong(it -> it.previous().writeCount());
 
-    /// Empty if all directories agree. Also after `metadata accept`, as broker epochs repeat in another history.
+    /// Empty after `metadata accept`, as broker epochs repeat in another history.
     static Optional<LatestDirectories> find(List<LogDirectory> directories, RunMarks marks, Stream<PartitionLog> logs) {
         var online = directories.stream().filter(LogDirectory::isOnline).toList();
         Evidence latest =
@@ -40,17 +40,14 @@ public record LatestDirectories(
                 .filter(it -> evidence(it, marks).equals(latest))
                 .map(LogDirectory::path)
                 .toList();
-        if (latest == null
-                || paths.size() == directories.size()
-                || marks.previous().wasInvalidated()) {
+        if (latest == null || marks.previous().wasInvalidated()) {
             return Optional.empty();
         }
         var byPlace = logs.collect(Collectors.partitioningBy(
                 log -> paths.contains(log.logDir()),
                 Collectors.mapping(
                         log -> new TopicIdPartition(log.topicId(), log.topicPartition()), Collectors.toList())));
-        boolean othersAreEmpty = online.size() == directories.size()
-                && !latest.previous().outlivedFailure()
+        boolean othersAreEmpty = !latest.previous().outlivedFailure()
                 && byPlace.getOrDefault(false, List.of()).isEmpty();
         return Optional.of(new LatestDirectories(
                 paths,

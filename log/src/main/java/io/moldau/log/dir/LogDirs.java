@@ -313,8 +313,13 @@ public final class LogDirs implements AutoCloseable {
     }
 
     /// To be called before any log is created, moved or removed.
-    public Optional<LatestDirectories> latestDirectories() {
+    public Optional<LatestDirectories> inventory() {
         return LatestDirectories.find(directories, runMarks, Stream.concat(logs().stream(), trash.logs().stream()));
+    }
+
+    /// The [#inventory], unless all directories agree.
+    public Optional<LatestDirectories> latestDirectories() {
+        return inventory().filter(latest -> latest.paths().size() < directories.size());
     }
 
     /// Which logs are still being made sound after a crash.
@@ -325,6 +330,8 @@ public final class LogDirs implements AutoCloseable {
     private void onFailure(LogDirState.Offline state) {
         environment.metrics().directoryOffline(state.path());
         runMarks.failed(state.path());
+        // The controller forgets a directory once it is reported, so only the marks can tell the next start of it.
+        runMarks.recordFailures();
         listeners.forEach(listener -> listener.accept(state));
     }
 

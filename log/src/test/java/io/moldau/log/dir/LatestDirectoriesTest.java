@@ -13,6 +13,7 @@ import io.moldau.testing.MockTime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -64,6 +65,31 @@ class LatestDirectoriesTest {
         dirs.directoryAt(SECOND).fail("Writing failed", new IOException("Input/output error"));
         dirs.runMaintenance(time.milliseconds());
         dirs.close(5);
+
+        assertThat(open(FIRST, ADDED).latestDirectories().orElseThrow().othersAreEmpty())
+                .isFalse();
+    }
+
+    @Test
+    void aDirectoryThatWasOfflineForTheWholeRunHadNoneOfItsReplicas() throws IOException {
+        run(5, FIRST).close(5);
+
+        LogDirs dirs = LogDirs.openAtOnce(
+                List.of(FIRST, SECOND),
+                Map.of(SECOND, new IOException("Input/output error")),
+                disk,
+                time,
+                LogDirsConfig.defaults(new Random(1)),
+                LogMetrics.NONE);
+
+        assertThat(dirs.inventory().orElseThrow().othersAreEmpty()).isTrue();
+    }
+
+    @Test
+    void aFailureIsRecordedBeforeItIsReported() throws IOException {
+        LogDirs dirs = run(5, FIRST, SECOND);
+        dirs.onOffline(_ -> disk.cutPower(SimulatedStorage.Unforced.LOST));
+        dirs.directoryAt(SECOND).fail("Writing failed", new IOException("Input/output error"));
 
         assertThat(open(FIRST, ADDED).latestDirectories().orElseThrow().othersAreEmpty())
                 .isFalse();

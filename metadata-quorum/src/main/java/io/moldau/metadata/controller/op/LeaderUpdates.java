@@ -116,7 +116,7 @@ final class LeaderUpdates {
                 if (isSole(partition, brokerId) || !isCountedOn(partition, brokerId)) {
                     return;
                 }
-                PreviousRun previous = ofBroker.forTrashedReplica(brokerId, trashed.id(), id, partition);
+                PreviousRun previous = ofBroker.forReplica(brokerId, trashed.id(), id, partition);
                 var change = new PartitionChange(partition, trashed.id(), id, active, topicRules);
                 if (previous.lacksFiles(brokerId, trashed.id(), id, partition)) {
                     change.emptied(brokerId).build().ifPresent(records::add);

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param directories the log directories it registers with
 /// @param hasAllDirectories whether none of the previous registration's is missing
 /// @param missing partitions whose folder is gone from a directory that is still there
-/// @param latest null if `end` holds for all directories
+/// @param latest null below level 6 and after `metadata accept`; `end` then holds for all directories
 record PreviousRun(
         End end,
         List<Uuid> directories,
@@ -127,22 +127,16 @@ record PreviousRun(
             return this;
         }
         Uuid directory = partition.directory(brokerId);
-        if (latest.directories().contains(directory)) {
-            return latest.accountsFor(topicId, partitionId) ? withEnd(latest.end()) : this;
+        boolean isInLatest = latest.directories().contains(directory);
+        if (!isInLatest && !directory.equals(Uuid.ZERO)) {
+            // After a reboot, this is the only sign of a copy that was taken while the process ran.
+            return latest.end() == End.CLEAN && end == End.MACHINE_FAILED ? withEnd(End.REPLACED) : this;
         }
-        // After a reboot, this is the only sign of a copy that was taken while the process ran.
-        boolean missedCleanStop =
-                latest.end() == End.CLEAN && end == End.MACHINE_FAILED && !directory.equals(Uuid.ZERO);
-        return missedCleanStop ? withEnd(End.REPLACED) : this;
-    }
-
-    /// A deletion can cancel a move after its target was announced, and nothing corrects the directory in the trash.
-    PreviousRun forTrashedReplica(int brokerId, Uuid topicId, int partitionId, PartitionRegistration partition) {
-        return latest != null
-                        && latest.directories().contains(partition.directory(brokerId))
-                        && !latest.accountsFor(topicId, partitionId)
-                ? withEnd(End.REPLACED)
-                : forReplica(brokerId, topicId, partitionId, partition);
+        // The metadata names the target of a move before the log is there, so it can have been in a lost directory.
+        if (!latest.accountsFor(topicId, partitionId)) {
+            return withEnd(End.REPLACED);
+        }
+        return isInLatest ? withEnd(latest.end()) : this;
     }
 
     private PreviousRun withEnd(End other) {

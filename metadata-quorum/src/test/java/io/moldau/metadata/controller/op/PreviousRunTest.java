@@ -155,14 +155,34 @@ class PreviousRunTest {
         var request = besideAnOldDisk(latest(killed()).clearReplicas().setOthersAreEmpty(true));
         assertThat(standings(request)).containsOnly(Standing.ELIGIBLE);
 
-        var withTwoDisks =
+        assertThat(standings(request, registrationWithASecondDisk())).containsOnly(Standing.NONE);
+    }
+
+    @Test
+    void aReplicaWithoutALogMayHaveBeenMovingFromADirectoryThatWasRemoved() {
+        var latest = latest(killed()).setReplicas(0, replicas(0)).setOthersAreEmpty(true);
+
+        assertThat(standings(with(killed()).setLatestRun(latest))).containsOnly(Standing.ELIGIBLE);
+        assertThat(standings(with(killed()).setLatestRun(latest), registrationWithASecondDisk()))
+                .containsExactly(Standing.ELIGIBLE, Standing.NONE);
+    }
+
+    @Test
+    void aReplicaWithoutALogMayHaveBeenMovingFromADirectoryThatFailed() {
+        var latest = latest(killed()).setReplicas(0, replicas(0)).setOthersAreEmpty(false);
+
+        assertThat(standings(with(killed()).setLatestRun(latest))).containsExactly(Standing.ELIGIBLE, Standing.NONE);
+    }
+
+    private static MetadataRecord registrationWithASecondDisk() {
+        var request =
                 TestImages.registration(0, new Uuid(2, 2)).toBuilder().addLogDirs(MetadataRecords.id(new Uuid(62, 0)));
-        var registration = RegisterBrokerRecord.newBuilder()
+        return MetadataRecords.of(RegisterBrokerRecord.newBuilder()
                 .setBrokerId(0)
                 .setBrokerEpoch(EPOCH)
-                .setIncarnationId(withTwoDisks.getIncarnationId())
-                .addAllLogDirs(withTwoDisks.getLogDirsList());
-        assertThat(standings(request, MetadataRecords.of(registration.build()))).containsOnly(Standing.NONE);
+                .setIncarnationId(request.getIncarnationId())
+                .addAllLogDirs(request.getLogDirsList())
+                .build());
     }
 
     @Test
