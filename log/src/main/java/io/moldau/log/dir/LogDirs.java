@@ -6,7 +6,6 @@ import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
 import io.moldau.common.memory.MemoryUse;
-import io.moldau.common.time.Durations;
 import io.moldau.common.time.Time;
 import io.moldau.log.LogConfig;
 import io.moldau.log.LogEnvironment;
@@ -26,19 +25,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -64,15 +59,13 @@ public final class LogDirs implements AutoCloseable {
     private static final LogConfig UNCONFIGURED =
             LogConfig.DEFAULTS.toBuilder().delete(false).compact(false).build();
 
-    private record DoomedDirectory(Path path, LogDirectory owner, long deleteAtMs) {}
-
     private final LogEnvironment environment;
     private final LogDirsConfig config;
     private final LogStorage storage;
     private final ConcurrentHashMap<TopicPartition, PartitionLog> logs = new ConcurrentHashMap<>();
     private final List<LogDirectory> directories = new ArrayList<>();
     private final List<Consumer<LogDirState.Offline>> listeners = new CopyOnWriteArrayList<>();
-    private final Queue<DoomedDirectory> doomed = new ConcurrentLinkedQueue<>();
+    private final DoomedFolders doomed;
     private final LogMaintenance maintenance;
     private final LogCleaner cleaner;
     private final LogScrubber scrubber;
@@ -92,6 +85,7 @@ public final class LogDirs implements AutoCloseable {
         this.environment = environment;
         this.config = config;
         this.storage = environment.storage();
+        this.doomed = new DoomedFolders(storage, environment.time());
         this.maintenance = new LogMaintenance(this, config, environment.time(), environment.producerMemory());
         this.cleaner = new LogCleaner(this, environment.time(), environment.metrics());
         this.scrubber = new LogScrubber(this, environment.time(), environment.metrics(), environment.random());
@@ -99,7 +93,7 @@ public final class LogDirs implements AutoCloseable {
                 new LogRecovery(Map.of(), 1, RecoveryRunner.onThreads(), environment.time(), environment.metrics());
         this.runMarks = new RunMarks(storage, List.of());
         this.strayFolders = new StrayFolders(storage, environment.time());
-        this.corruptLogs = new CorruptLogs(storage, config.random(), strayFolders, this::deleteLater);
+        this.corruptLogs = new CorruptLogs(storage, config.random(), strayFolders, doomed::addByName);
         this.moves = new LogDirMoves(new Directories(), environment);
         this.trash = new LogTrash(new Directories(), environment, UNCONFIGURED, logs);
         this.preferred = Collections.synchronizedMap(new LinkedHashMap<>() {
@@ -133,8 +127,7 @@ public final class LogDirs implements AutoCloseable {
 
         @Override
         public void doom(Path path, LogDirectory owner, long delayMs) {
-            doomed.add(new DoomedDirectory(
-                    path, owner, Durations.afterMs(environment.time().milliseconds(), delayMs)));
+            doomed.add(path, owner, delayMs);
         }
     }
 
@@ -259,7 +252,7 @@ public final class LogDirs implements AutoCloseable {
             if (CorruptLog.isName(String.valueOf(path.getFileName()))) {
                 corruptLogs.found(path, directory);
             } else {
-                deleteLater(path, directory);
+                doomed.addByName(path, directory);
             }
         }
     }
@@ -273,13 +266,6 @@ public final class LogDirs implements AutoCloseable {
         } catch (ApiException e) {
             LOG.warn("Cannot store a log's topic id partition={} reason={}", log.topicPartition(), e.getMessage());
         }
-    }
-
-    private void deleteLater(Path path, LogDirectory directory) {
-        doomed.add(new DoomedDirectory(
-                path,
-                directory,
-                LogDirectory.deleteAtMs(path, environment.time().milliseconds())));
     }
 
     private LogRecovery beginRecovery(RecoveryRunner runner) {
@@ -497,8 +483,7 @@ public final class LogDirs implements AutoCloseable {
         var renamed =
                 log.renameForDeletion(LogDirectory.deletionName(log.topicPartition(), Uuid.random(config.random())));
         if (renamed != null) {
-            doomed.add(new DoomedDirectory(
-                    renamed, directory, Durations.afterMs(environment.time().milliseconds(), delayMs)));
+            doomed.add(renamed, directory, delayMs);
         }
     }
 
@@ -564,11 +549,7 @@ public final class LogDirs implements AutoCloseable {
             return null;
         }
         long nowMs = environment.time().milliseconds();
-        for (var earlier : List.copyOf(doomed)) {
-            if (LogDirectory.isDamagedCopyOf(earlier.path(), partition) && doomed.remove(earlier)) {
-                doomed.add(new DoomedDirectory(earlier.path(), earlier.owner(), nowMs));
-            }
-        }
+        doomed.expireDamagedCopies(partition, nowMs);
         long highWatermark = log.lastKnownHighWatermark();
         int leaderEpoch = corruptLogs.epochAt(log, highWatermark - 1);
         CorruptLogs.markEnd(log);
@@ -741,33 +722,8 @@ public final class LogDirs implements AutoCloseable {
         return directories.stream().anyMatch(directory -> directory.space().level() != SpaceLevel.AMPLE);
     }
 
-    /// @param mayGoOn asked before each file, or segment of one
-    void deleteDirectories(long nowMs, BooleanSupplier mayGoOn) {
-        for (Iterator<DoomedDirectory> left = doomed.iterator(); left.hasNext() && mayGoOn.getAsBoolean(); ) {
-            var next = left.next();
-            if (next.deleteAtMs() > nowMs && next.owner().space().level() == SpaceLevel.AMPLE) {
-                continue;
-            }
-            if (!next.owner().isOnline() || deleted(next, mayGoOn)) {
-                left.remove();
-            }
-        }
-    }
-
-    /// @return whether all of it is gone
-    private boolean deleted(DoomedDirectory doomed, BooleanSupplier mayGoOn) {
-        try {
-            for (var name : storage.list(doomed.path())) {
-                if (!mayGoOn.getAsBoolean()) {
-                    return false;
-                }
-                storage.deleteTree(doomed.path().resolve(name));
-            }
-            storage.deleteTree(doomed.path());
-            return true;
-        } catch (IOException e) {
-            throw doomed.owner().unlessOutOfDescriptors("Deleting '" + doomed.path() + "' failed", e);
-        }
+    DoomedFolders doomed() {
+        return doomed;
     }
 
     // ---- the end

@@ -120,7 +120,7 @@ public final class LogMaintenance {
                 attempt(() -> log.deleteDoomedFiles(dueMs, mayGoOn));
             }
         }
-        attempt(() -> dirs.deleteDirectories(nowMs, mayGoOn));
+        attempt(() -> dirs.doomed().deleteDue(nowMs, mayGoOn));
     }
 
     // A directory that fails has said so and is offline; the others still want their upkeep.
