@@ -147,7 +147,7 @@ public final class DirectoryAssignments implements MetadataPublisher, AutoClosea
         wantedInTrash.remove(key);
         if (registration != null
                 && registration.replicas().contains(partitions.localId())
-                && ofClosed(id, registration) instanceof Uuid directory
+                && partitions.locations().directoryOf(id, registration) instanceof Uuid directory
                 && !directory.equals(registration.directory(partitions.localId()))) {
             wantedInTrash.put(key, directory);
         }
@@ -181,7 +181,7 @@ public final class DirectoryAssignments implements MetadataPublisher, AutoClosea
                         arriving.get(id.topicPartition()) instanceof FutureLog copy && partitions.isUnderWay(copy)
                                 ? copy.logDir()
                                 : it.log().logDir());
-            case HostedPartition.Offline ignored -> ofClosed(id, registration);
+            case HostedPartition.Offline ignored -> partitions.locations().directoryOf(id, registration);
             case HostedPartition.None ignored -> null;
         };
     }
@@ -198,11 +198,6 @@ public final class DirectoryAssignments implements MetadataPublisher, AutoClosea
         if (withoutLog.remove(partition)) {
             lookAgain(partition);
         }
-    }
-
-    private @Nullable Uuid ofClosed(TopicIdPartition id, PartitionRegistration registration) {
-        Path directory = partitions.directoryOfClosed(id, registration);
-        return directory == null ? null : directoryIds.get(directory);
     }
 
     /// Reports this copy's directory to the controller, before the swap.

@@ -31,7 +31,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,7 +49,7 @@ public final class PartitionRegistry implements AutoCloseable {
     private final PeerActivity peerActivity;
     private final int localId;
     private final LogDirs logs;
-    private final Map<Path, Uuid> directoryIds;
+    private final ReplicaLocations locations;
     private final Supplier<MetadataImage> image;
     private final Partition.Services services;
     private final ProduceLatency produceLatency;
@@ -117,7 +116,7 @@ public final class PartitionRegistry implements AutoCloseable {
             ReplicaMetrics metrics) {
         this.localId = localId;
         this.logs = logs;
-        this.directoryIds = Map.copyOf(directoryIds);
+        this.locations = new ReplicaLocations(localId, logs, directoryIds);
         this.image = image;
         this.openRetries = new OpenRetries(time);
         this.peerActivity = new PeerActivity(time::nanoseconds);
@@ -316,7 +315,7 @@ public final class PartitionRegistry implements AutoCloseable {
         }
         removals.finish(id.topicPartition());
         finishTrashing(TrashNames.of(id.topicId(), id.partition()));
-        if (isInFailedDirectory(id, registration)) {
+        if (locations.isInFailedDirectory(id, registration)) {
             LOG.error("The log directory has failed topic={} partition={}", id.topic(), id.partition());
             settle(id, new HostedPartition.Offline("the log directory it is in failed or was not there at the start"));
             return null;
@@ -374,69 +373,12 @@ public final class PartitionRegistry implements AutoCloseable {
         }
     }
 
-    /// Where a directory could not be opened, what it holds is not known here; an empty log elsewhere
-    /// must not take its place.
-    private boolean isInFailedDirectory(TopicIdPartition id, PartitionRegistration registration) {
-        // An entry without a folder can be all that a move to the failed directory left here.
-        if (logs.get(id.topicPartition()) != null && !logs.missingFolders().contains(id)) {
-            return false;
-        }
-        Uuid directory = registration.directory(localId);
-        boolean isElsewhere = directory.equals(Uuid.ZERO)
-                || directory.equals(PartitionRegistration.LOST)
-                || directoryIds.containsValue(directory);
-        for (LogDirState state : logs.directories()) {
-            Uuid there = directoryIds.get(state.path());
-            // Of one that could not even be read the id is not known: it may be this.
-            if (state instanceof LogDirState.Offline && (there == null ? !isElsewhere : directory.equals(there))) {
-                return true;
-            }
-        }
-        return isLeftBehind(id, registration);
-    }
-
-    /// Whether the metadata has the replica in a directory that works, to which it had not come
-    /// yet when another one, which it is in, failed. A replica that is being added, or is in the trash, was not.
-    private boolean isLeftBehind(TopicIdPartition partition, PartitionRegistration registration) {
-        if (registration.addingReplicas().contains(localId)
-                && !registration.isr().contains(localId)
-                && !registration.elr().contains(localId)) {
-            return false;
-        }
-        Uuid directory = registration.directory(localId);
-        return logs.directories().stream()
-                        .anyMatch(state -> directory.equals(directoryIds.get(state.path()))
-                                && logs.moves().isOrphanIn(partition, state.path()))
-                && !logs.trash().topicIds().containsKey(TrashNames.of(partition.topicId(), partition.partition()));
+    ReplicaLocations locations() {
+        return locations;
     }
 
     boolean isUnderWay(FutureLog copy) {
         return logs.moves().of(copy.log().topicPartition()) == copy;
-    }
-
-    /// The log directory of a replica that is offline or in the trash. Null if it is unknown, or if the metadata
-    /// names one that does not work: the current log may be there, and one that is found elsewhere outdated.
-    @Nullable
-    Path directoryOfClosed(TopicIdPartition id, PartitionRegistration registration) {
-        Uuid named = registration.directory(localId);
-        if (!named.equals(Uuid.ZERO)
-                && directories(LogDirState.Online.class).noneMatch(path -> named.equals(directoryIds.get(path)))) {
-            return null;
-        }
-        PartitionLog log = logs.get(id.topicPartition());
-        if (log == null || !log.topicId().equals(id.topicId())) {
-            log = logs.trash().get(id.topicId(), id.partition());
-        }
-        if (log != null) {
-            return log.logDir();
-        }
-        return isLeftBehind(id, registration)
-                ? directories(LogDirState.Offline.class).findFirst().orElse(null)
-                : null;
-    }
-
-    private Stream<Path> directories(Class<? extends LogDirState> state) {
-        return logs.directories().stream().filter(state::isInstance).map(LogDirState::path);
     }
 
     void delete(TopicPartition partition) {
@@ -454,8 +396,7 @@ public final class PartitionRegistry implements AutoCloseable {
 
     /// Touches no file. If the replica is assigned here again, it gets a new log in a directory that works.
     private void forgetIfInFailedDirectory(TopicPartition partition) {
-        if (logs.get(partition) instanceof PartitionLog log
-                && directories(LogDirState.Offline.class).anyMatch(log.logDir()::equals)) {
+        if (logs.get(partition) instanceof PartitionLog log && locations.isOffline(log.logDir())) {
             removals.finish(partition);
             removals.add(partition, () -> removeFiles(partition, logs::setAside));
         }
