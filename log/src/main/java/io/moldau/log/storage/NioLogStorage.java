@@ -1,7 +1,6 @@
 package io.moldau.log.storage;
 
 import com.sun.nio.file.ExtendedOpenOption;
-import io.moldau.common.disk.StrictFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -88,7 +87,10 @@ public final class NioLogStorage implements LogStorage {
     @Override
     public boolean existsOrThrow(Path path) throws IOException {
         try {
-            return StrictFiles.exists(path);
+            Files.readAttributes(path, BasicFileAttributes.class);
+            return true;
+        } catch (NoSuchFileException _) {
+            return false;
         } catch (IOException e) {
             throw new DiskException(path, "stat", e);
         }

@@ -43,7 +43,7 @@ class QuorumDirectoryTest {
     void aFileWhoseStatFailsDoesNotMakeTheDirectoryNew(String name) throws IOException {
         Path file = Files.createSymbolicLink(path.resolve(name), path.resolve(name));
 
-        assertThatIOException().isThrownBy(this::open).withMessageContaining(file.toString());
+        assertThatIOException().isThrownBy(this::open).withMessageContainingAll(file.toString(), "its disk must work");
         assertThat(file).isSymbolicLink();
     }
 

@@ -1,6 +1,7 @@
 package io.moldau.common.disk;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -25,6 +26,12 @@ public final class StrictFiles {
             return Files.readAttributes(path, BasicFileAttributes.class);
         } catch (NoSuchFileException _) {
             return null;
+        } catch (IOException e) {
+            String cause = e instanceof AccessDeniedException ? path + ": Permission denied" : e.getMessage();
+            throw new IOException(
+                    "Cannot look up " + cause + ". The data directory must be writable for the user that runs the"
+                            + " node, and its disk must work.",
+                    e);
         }
     }
 }
