@@ -49,10 +49,16 @@ public record LatestDirectories(
                         log -> new TopicIdPartition(log.topicId(), log.topicPartition()), Collectors.toList())));
         boolean othersAreEmpty = !latest.previous().outlivedFailure()
                 && byPlace.getOrDefault(false, List.of()).isEmpty();
+        // Its full write count shows whether a directory without a clean stop is as recent.
+        RunMarks.Previous previous = online.stream()
+                .filter(it -> paths.contains(it.path()))
+                .map(marks::previousIn)
+                .max(Comparator.comparingLong(RunMarks.Previous::writeCount))
+                .orElseThrow();
         return Optional.of(new LatestDirectories(
                 paths,
                 latest.previousBrokerEpoch(),
-                latest.previous(),
+                latest.previousBrokerEpoch() < 0 ? latest.previous() : previous,
                 byPlace.getOrDefault(true, List.of()),
                 othersAreEmpty));
     }

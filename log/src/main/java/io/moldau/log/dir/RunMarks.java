@@ -1,7 +1,10 @@
 package io.moldau.log.dir;
 
+import static io.moldau.common.disk.WriteCounts.FAILURE_STEP;
+
 import io.moldau.common.disk.FileFormat;
 import io.moldau.common.disk.NewerFormatException;
+import io.moldau.common.disk.WriteCounts;
 import io.moldau.log.recovery.CleanShutdownMarker;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
@@ -31,10 +34,6 @@ public final class RunMarks {
     /// No registration has this broker epoch.
     private static final long INVALIDATED = 0;
 
-    /// The write count rises by this much when a directory fails. Its ordinary steps are not fsynced, and prove no
-    /// order between directories after a power loss.
-    private static final long FAILURE_STEP = 1L << 40;
-
     private static final Previous UNMARKED = new Previous(-1, false, false, 0);
 
     private static final Logger LOG = LoggerFactory.getLogger(RunMarks.class);
@@ -58,7 +57,7 @@ public final class RunMarks {
         }
 
         boolean outlivedFailure() {
-            return writeCount >= FAILURE_STEP;
+            return WriteCounts.showsFailure(writeCount);
         }
     }
 
@@ -129,7 +128,7 @@ public final class RunMarks {
 
     /// Makes it durable that directories have failed, before another log takes the name of one that they hold. Does
     /// not wait for a write to the failed directories.
-    void recordFailures() {
+    public void recordFailures() {
         long least = leastCount();
         if (brokerEpoch < 0 || writeCount >= least) {
             return;
@@ -228,9 +227,7 @@ public final class RunMarks {
                 .reduce(RunMarks::weaker)
                 .orElse(UNMARKED);
         boolean isCopy = marked.sameBoot() && !marked.sameFiles();
-        return all.contains(UNMARKED) && !isCopy
-                ? new Previous(marked.brokerEpoch(), false, false, marked.writeCount())
-                : marked;
+        return all.contains(UNMARKED) && !isCopy ? new Previous(marked.brokerEpoch(), false, false, 0) : marked;
     }
 
     private static Previous weaker(Previous one, Previous other) {

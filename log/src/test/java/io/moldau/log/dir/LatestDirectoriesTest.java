@@ -8,6 +8,7 @@ import io.moldau.common.Uuid;
 import io.moldau.log.LogConfig;
 import io.moldau.log.LogMetrics;
 import io.moldau.log.PartitionLog;
+import io.moldau.log.recovery.CleanShutdownMarker;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.MockTime;
 import java.io.IOException;
@@ -86,13 +87,15 @@ class LatestDirectoriesTest {
     }
 
     @Test
-    void aFailureIsRecordedBeforeItIsReported() throws IOException {
-        LogDirs dirs = run(5, FIRST, SECOND);
-        dirs.onOffline(_ -> disk.cutPower(SimulatedStorage.Unforced.LOST));
-        dirs.directoryAt(SECOND).fail("Writing failed", new IOException("Input/output error"));
+    void theWriteCountOfACleanStopIsReportedInFull() throws IOException {
+        run(5, FIRST, SECOND).close(5);
+        disk.delete(SECOND.resolve(CleanShutdownMarker.FILE_NAME));
 
-        assertThat(open(FIRST, ADDED).latestDirectories().orElseThrow().othersAreEmpty())
-                .isFalse();
+        LogDirs dirs = open(FIRST, SECOND);
+
+        assertThat(dirs.inventory().orElseThrow().previous().writeCount())
+                .isPositive()
+                .isEqualTo(dirs.runMarks().previous().writeCount());
     }
 
     @Test

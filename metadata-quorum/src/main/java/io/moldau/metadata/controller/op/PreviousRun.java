@@ -1,6 +1,7 @@
 package io.moldau.metadata.controller.op;
 
 import io.moldau.common.Uuid;
+import io.moldau.common.disk.WriteCounts;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.message.LatestRun;
 import io.moldau.metadata.message.RegisterBrokerRequest;
@@ -42,15 +43,20 @@ record PreviousRun(
 
     record Replica(Uuid topicId, int partition) {}
 
+    /// What the previous process can have left outside the directories with the latest evidence.
+    enum Others {
+        /// No log, so a replica that is not listed was empty.
+        EMPTY,
+        /// Logs in directories that are still there, with weaker evidence.
+        WEAKER,
+        /// Logs in a directory that has failed or is gone.
+        LOST
+    }
+
     /// How the previous process left those of its directories that have the latest evidence.
     ///
     /// @param replicas those whose log is there
-    /// @param isComplete whether that process can have left no log elsewhere, so that other replicas were empty
-    record Latest(End end, List<Uuid> directories, Set<Replica> replicas, boolean isComplete) {
-        boolean accountsFor(Uuid topicId, int partitionId) {
-            return isComplete || replicas.contains(new Replica(topicId, partitionId));
-        }
-    }
+    record Latest(End end, List<Uuid> directories, Set<Replica> replicas, Others others) {}
 
     /// @param existing the registration that is being replaced, null if there is none
     /// @param heardWriteCount the highest write count in that registration's heartbeats, 0 if none is known
@@ -60,18 +66,28 @@ record PreviousRun(
                 && !existing.logDirs().isEmpty()
                 && !existing.logDirs().contains(Uuid.ZERO)
                 && directories.containsAll(existing.logDirs());
+        End end = end(existing, request, heardWriteCount);
+        Latest latest = latest(existing, request, hasAll, heardWriteCount);
+        // After a reboot, this is the only sign of a copy that was taken while the process ran.
+        boolean isOlderThanCleanStop = latest != null
+                && latest.end() == End.CLEAN
+                && request.getPreviousRun().getWriteCount()
+                        < request.getLatestRun().getRun().getWriteCount();
         return new PreviousRun(
-                end(existing, request, heardWriteCount),
+                end == End.MACHINE_FAILED && isOlderThanCleanStop ? End.REPLACED : end,
                 directories,
                 hasAll,
                 request.getMissingReplicasList().stream()
                         .map(it -> new Replica(MetadataRecords.uuid(it.getTopicId()), it.getPartitionId()))
                         .collect(Collectors.toUnmodifiableSet()),
-                latest(existing, request, heardWriteCount));
+                latest);
     }
 
     private static @Nullable Latest latest(
-            @Nullable BrokerRegistration existing, RegisterBrokerRequest request, long heardWriteCount) {
+            @Nullable BrokerRegistration existing,
+            RegisterBrokerRequest request,
+            boolean hasAll,
+            long heardWriteCount) {
         if (existing == null || !request.hasLatestRun() || request.getMissingReplicasTruncated()) {
             return null;
         }
@@ -80,6 +96,13 @@ record PreviousRun(
                 .filter(directory ->
                         !directory.equals(Uuid.ZERO) && existing.logDirs().contains(directory))
                 .toList();
+        Others others;
+        if (latest.getOthersAreEmpty() && directories.containsAll(existing.logDirs())) {
+            others = Others.EMPTY;
+        } else {
+            // A directory that failed is no longer in the registration.
+            others = hasAll && !WriteCounts.showsFailure(latest.getRun().getWriteCount()) ? Others.WEAKER : Others.LOST;
+        }
         return new Latest(
                 end(existing, latest.getPreviousBrokerEpoch(), latest.getRun(), heardWriteCount),
                 directories,
@@ -87,7 +110,7 @@ record PreviousRun(
                         .flatMap(topic -> topic.getPartitionIdsList().stream()
                                 .map(id -> new Replica(MetadataRecords.uuid(topic.getTopicId()), id)))
                         .collect(Collectors.toUnmodifiableSet()),
-                latest.getOthersAreEmpty() && directories.containsAll(existing.logDirs()));
+                others);
     }
 
     private static End end(@Nullable BrokerRegistration existing, RegisterBrokerRequest request, long heardWriteCount) {
@@ -123,20 +146,20 @@ record PreviousRun(
 
     /// The same with the evidence that applies to one replica of the broker.
     PreviousRun forReplica(int brokerId, Uuid topicId, int partitionId, PartitionRegistration partition) {
-        if (latest == null) {
+        Uuid directory = partition.directory(brokerId);
+        if (latest == null
+                || !(directory.equals(Uuid.ZERO) || latest.directories().contains(directory))) {
             return this;
         }
-        Uuid directory = partition.directory(brokerId);
-        boolean isInLatest = latest.directories().contains(directory);
-        if (!isInLatest && !directory.equals(Uuid.ZERO)) {
-            // After a reboot, this is the only sign of a copy that was taken while the process ran.
-            return latest.end() == End.CLEAN && end == End.MACHINE_FAILED ? withEnd(End.REPLACED) : this;
+        if (latest.replicas().contains(new Replica(topicId, partitionId))) {
+            return withEnd(latest.end());
         }
-        // The metadata names the target of a move before the log is there, so it can have been in a lost directory.
-        if (!latest.accountsFor(topicId, partitionId)) {
-            return withEnd(End.REPLACED);
-        }
-        return isInLatest ? withEnd(latest.end()) : this;
+        // The metadata names the target of a move before the log is there, so it can be in another directory.
+        return switch (latest.others()) {
+            case EMPTY -> withEnd(latest.end());
+            case WEAKER -> this;
+            case LOST -> withEnd(End.REPLACED);
+        };
     }
 
     private PreviousRun withEnd(End other) {

@@ -3,6 +3,7 @@ package io.moldau.metadata.controller.op;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.common.Uuid;
+import io.moldau.common.disk.WriteCounts;
 import io.moldau.metadata.controller.BrokerProcesses;
 import io.moldau.metadata.controller.ControllerSettings;
 import io.moldau.metadata.controller.TestImages;
@@ -169,9 +170,20 @@ class PreviousRunTest {
 
     @Test
     void aReplicaWithoutALogMayHaveBeenMovingFromADirectoryThatFailed() {
-        var latest = latest(killed()).setReplicas(0, replicas(0)).setOthersAreEmpty(false);
+        var afterFailure = killed().setWriteCount(WriteCounts.FAILURE_STEP);
+        var latest = latest(afterFailure).setReplicas(0, replicas(0));
 
-        assertThat(standings(with(killed()).setLatestRun(latest))).containsExactly(Standing.ELIGIBLE, Standing.NONE);
+        assertThat(standings(with(afterFailure).setLatestRun(latest)))
+                .containsExactly(Standing.ELIGIBLE, Standing.NONE);
+    }
+
+    @Test
+    void aKillBetweenTheCleanStopsOfTwoDirectoriesLosesNothing() {
+        var request = with(killed())
+                .addLogDirs(MetadataRecords.id(new Uuid(62, 0)))
+                .setLatestRun(latest(killed()).setPreviousBrokerEpoch(EPOCH).clearReplicas());
+
+        assertThat(standings(request, registrationWithASecondDisk())).containsOnly(Standing.ELIGIBLE);
     }
 
     private static MetadataRecord registrationWithASecondDisk() {
@@ -186,11 +198,14 @@ class PreviousRunTest {
     }
 
     @Test
-    void aDirectoryThatMissedACleanStopIsTakenForACopyAfterAReboot() {
+    void aDirectoryThatIsOlderThanACleanStopIsTakenForACopyAfterAReboot() {
         var other = latest(killed())
                 .setLogDirs(0, MetadataRecords.id(new Uuid(61, 0)))
                 .setPreviousBrokerEpoch(EPOCH);
-        assertThat(standings(with(killed().setSameBoot(false)).setLatestRun(other)))
+        var rebooted = killed().setSameBoot(false);
+
+        assertThat(standings(with(rebooted).setLatestRun(other))).containsOnly(Standing.LAST_KNOWN_LEADER);
+        assertThat(standings(with(rebooted.setWriteCount(WRITE_COUNT - 1)).setLatestRun(other)))
                 .containsOnly(Standing.NONE);
     }
 

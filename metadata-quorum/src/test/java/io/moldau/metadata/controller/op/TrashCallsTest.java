@@ -23,6 +23,7 @@ import io.moldau.metadata.record.TopicRecord;
 import io.moldau.wire.message.AssignReplicasToDirsRequestData;
 import io.moldau.wire.message.DeleteTopicsRequestData;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -130,7 +131,7 @@ class TrashCallsTest {
         for (int broker = 0; broker < 2; broker++) {
             var directories = List.of(new Uuid(60, broker));
             Set<PreviousRun.Replica> logs = broker == 0 ? Set.of() : Set.of(new PreviousRun.Replica(ID, 0));
-            var latest = new PreviousRun.Latest(PreviousRun.End.CLEAN, directories, logs, false);
+            var latest = new PreviousRun.Latest(PreviousRun.End.CLEAN, directories, logs, PreviousRun.Others.LOST);
             var previous = new PreviousRun(PreviousRun.End.KILLED, directories, false, Set.of(), latest);
             apply(LeaderUpdates.brokerRestarted(image, broker, previous, SETTINGS));
         }
@@ -150,8 +151,9 @@ class TrashCallsTest {
         delete("t", 0);
 
         assign(0, source);
-        assertThat(image.trash().partition(ID, 0).isr()).isEqualTo(REPLICAS);
-        assertThat(image.trash().partition(ID, 0).leaderEpoch()).isEqualTo(4);
+        PartitionRegistration corrected = Objects.requireNonNull(image.trash().partition(ID, 0));
+        assertThat(corrected.isr()).isEqualTo(REPLICAS);
+        assertThat(corrected.leaderEpoch()).isEqualTo(4);
 
         apply(LeaderUpdates.directoriesFailed(image, 0, List.of(source), SETTINGS));
         undelete("t");
