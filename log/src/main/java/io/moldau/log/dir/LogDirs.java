@@ -316,8 +316,6 @@ public final class LogDirs implements AutoCloseable {
     private void onFailure(LogDirState.Offline state) {
         environment.metrics().directoryOffline(state.path());
         runMarks.failed(state.path());
-        // The controller forgets a directory once it is reported, so only the marks can tell the next start of it.
-        runMarks.recordFailures();
         listeners.forEach(listener -> listener.accept(state));
     }
 

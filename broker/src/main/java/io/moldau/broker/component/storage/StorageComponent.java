@@ -47,6 +47,7 @@ public final class StorageComponent implements Component {
     private final LogDirs logDirs;
     private final DirectoryEvidence evidence;
     private final BrokerRegistrar registrar;
+    private final FailureReports failureReports;
 
     /// Opens the logs. The broker registers when [#registrar] is started.
     ///
@@ -93,6 +94,12 @@ public final class StorageComponent implements Component {
                 this::registration,
                 lifecycle,
                 node.time());
+        this.failureReports = new FailureReports(
+                logDirs.runMarks()::recordFailures,
+                registrar::directoryFailed,
+                node.background(),
+                node.time(),
+                node.timer());
         registrar.addToHeartbeats(evidence::addTo);
         registrar.keepTryingWhile(node.hazards()::awaitsOperator);
         var _ = registrar
@@ -184,7 +191,7 @@ public final class StorageComponent implements Component {
     private void directoryFailed(Path path) {
         Uuid id = directoryIds.get(path);
         if (id != null) {
-            registrar.directoryFailed(id);
+            failureReports.add(id);
         }
         if (!stopping.getAsBoolean()
                 && logDirs.directories().stream().noneMatch(LogDirState.Online.class::isInstance)) {
