@@ -6,14 +6,12 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// The log directories with the latest evidence of the previous process, and their logs. Others that are new, repaired,
 /// restored or removed then need not cost those logs their eligibility.
 ///
 /// @param previousBrokerEpoch as [LogDirs#previousBrokerEpoch], of these directories alone
-/// @param replicas those with a log in these directories; the metadata names the target of a move too early for that
+/// @param replicas those whose log is in one of these, or stays in another that the same process used
 /// @param othersAreEmpty whether no directory failed in the previous run, and no log was found in the others
 public record LatestDirectories(
         List<Path> paths,
@@ -32,7 +30,8 @@ public record LatestDirectories(
             .thenComparingLong(it -> it.previous().writeCount());
 
     /// Empty after `metadata accept`, as broker epochs repeat in another history.
-    static Optional<LatestDirectories> find(List<LogDirectory> directories, RunMarks marks, Stream<PartitionLog> logs) {
+    static Optional<LatestDirectories> find(
+            List<LogDirectory> directories, RunMarks marks, List<PartitionLog> logs, LogDirMoves moves) {
         var online = directories.stream().filter(LogDirectory::isOnline).toList();
         Evidence latest =
                 online.stream().map(it -> evidence(it, marks)).max(BY_AGE).orElse(null);
@@ -43,12 +42,19 @@ public record LatestDirectories(
         if (latest == null || marks.previous().wasInvalidated()) {
             return Optional.empty();
         }
-        var byPlace = logs.collect(Collectors.partitioningBy(
-                log -> paths.contains(log.logDir()),
-                Collectors.mapping(
-                        log -> new TopicIdPartition(log.topicId(), log.topicPartition()), Collectors.toList())));
-        boolean othersAreEmpty = !latest.previous().outlivedFailure()
-                && byPlace.getOrDefault(false, List.of()).isEmpty();
+        List<Path> ofSameRun = online.stream()
+                .filter(it ->
+                        marks.previousIn(it).brokerEpoch() == latest.previous().brokerEpoch())
+                .map(LogDirectory::path)
+                .toList();
+        // The metadata may name the target of a move, whose evidence must not count for a log in a weaker source.
+        List<TopicIdPartition> replicas = logs.stream()
+                .filter(log -> paths.contains(log.logDir())
+                        || (ofSameRun.contains(log.logDir()) && moves.of(log.topicPartition()) == null))
+                .map(log -> new TopicIdPartition(log.topicId(), log.topicPartition()))
+                .toList();
+        boolean othersAreEmpty =
+                !latest.previous().outlivedFailure() && logs.stream().allMatch(log -> paths.contains(log.logDir()));
         // Its full write count shows whether a directory without a clean stop is as recent.
         RunMarks.Previous previous = online.stream()
                 .filter(it -> paths.contains(it.path()))
@@ -59,7 +65,7 @@ public record LatestDirectories(
                 paths,
                 latest.previousBrokerEpoch(),
                 latest.previousBrokerEpoch() < 0 ? latest.previous() : previous,
-                byPlace.getOrDefault(true, List.of()),
+                replicas,
                 othersAreEmpty));
     }
 

@@ -300,7 +300,9 @@ public final class LogDirs implements AutoCloseable {
 
     /// To be called before any log is created, moved or removed.
     public Optional<LatestDirectories> inventory() {
-        return LatestDirectories.find(directories, runMarks, Stream.concat(logs().stream(), trash.logs().stream()));
+        List<PartitionLog> all =
+                Stream.concat(logs().stream(), trash.logs().stream()).toList();
+        return LatestDirectories.find(directories, runMarks, all, moves);
     }
 
     /// The [#inventory], unless all directories agree.

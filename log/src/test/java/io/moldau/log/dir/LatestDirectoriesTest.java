@@ -99,7 +99,7 @@ class LatestDirectoriesTest {
     }
 
     @Test
-    void onlyTheLogsInTheLatestDirectoriesAreListed() throws IOException {
+    void theLogsInADirectoryThatMissedARunAreNotListed() throws IOException {
         LogDirs dirs = run(5, FIRST, SECOND, ADDED);
         create(dirs, 0, FIRST);
         create(dirs, 1, ADDED);
@@ -116,6 +116,20 @@ class LatestDirectoriesTest {
         assertThat(latest.previous()).isEqualTo(new RunMarks.Previous(6, true, true, 1));
         assertThat(latest.replicas()).extracting(TopicIdPartition::partition).containsExactlyInAnyOrder(0, 2);
         assertThat(latest.othersAreEmpty()).isFalse();
+    }
+
+    @Test
+    void theLogsThatStayInAWeakerDirectoryOfTheSameRunAreListedToo() throws IOException {
+        LogDirs dirs = run(5, FIRST, SECOND);
+        create(dirs, 0, SECOND);
+        dirs.moves().begin(create(dirs, 1, SECOND), FIRST);
+        dirs.close(5);
+        disk.delete(SECOND.resolve(CleanShutdownMarker.FILE_NAME));
+
+        LatestDirectories latest = open(FIRST, SECOND).inventory().orElseThrow();
+
+        assertThat(latest.paths()).containsExactly(FIRST);
+        assertThat(latest.replicas()).extracting(TopicIdPartition::partition).containsExactly(0);
     }
 
     @Test

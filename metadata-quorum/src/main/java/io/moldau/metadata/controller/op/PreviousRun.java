@@ -55,7 +55,7 @@ record PreviousRun(
 
     /// How the previous process left those of its directories that have the latest evidence.
     ///
-    /// @param replicas those whose log is there
+    /// @param replicas those whose log is there, or in another directory of that process
     record Latest(End end, List<Uuid> directories, Set<Replica> replicas, Others others) {}
 
     /// @param existing the registration that is being replaced, null if there is none
@@ -146,20 +146,17 @@ record PreviousRun(
 
     /// The same with the evidence that applies to one replica of the broker.
     PreviousRun forReplica(int brokerId, Uuid topicId, int partitionId, PartitionRegistration partition) {
-        Uuid directory = partition.directory(brokerId);
-        if (latest == null
-                || !(directory.equals(Uuid.ZERO) || latest.directories().contains(directory))) {
+        if (latest == null) {
             return this;
         }
-        if (latest.replicas().contains(new Replica(topicId, partitionId))) {
-            return withEnd(latest.end());
-        }
         // The metadata names the target of a move before the log is there, so it can be in another directory.
-        return switch (latest.others()) {
-            case EMPTY -> withEnd(latest.end());
-            case WEAKER -> this;
-            case LOST -> withEnd(End.REPLACED);
-        };
+        boolean isListed = latest.replicas().contains(new Replica(topicId, partitionId));
+        if (!isListed && latest.others() == Others.LOST) {
+            return withEnd(End.REPLACED);
+        }
+        boolean isInLatest = (isListed || latest.others() == Others.EMPTY)
+                && latest.directories().contains(partition.directory(brokerId));
+        return isInLatest ? withEnd(latest.end()) : this;
     }
 
     private PreviousRun withEnd(End other) {

@@ -178,6 +178,15 @@ class PreviousRunTest {
     }
 
     @Test
+    void aReplicaWithoutALogIsAlsoLostIfTheMetadataNamesAWeakerDirectory() {
+        var third = MetadataRecords.id(new Uuid(61, 0));
+        var latest = latest(killed()).setLogDirs(0, third).setReplicas(0, replicas(0));
+
+        assertThat(standings(with(killed()).addLogDirs(third).setLatestRun(latest), registrationWithASecondDisk()))
+                .containsExactly(Standing.ELIGIBLE, Standing.NONE);
+    }
+
+    @Test
     void aKillBetweenTheCleanStopsOfTwoDirectoriesLosesNothing() {
         var request = with(killed())
                 .addLogDirs(MetadataRecords.id(new Uuid(62, 0)))
