@@ -8,9 +8,11 @@ import io.moldau.metadata.message.RegisterBrokerRequest;
 import io.moldau.metadata.message.RunEvidence;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.record.MetadataRecords;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What a registering broker still has of the records that the previously registered process acknowledged.
@@ -77,9 +79,8 @@ record PreviousRun(
                 end == End.MACHINE_FAILED && isOlderThanCleanStop ? End.REPLACED : end,
                 directories,
                 hasAll,
-                request.getMissingReplicasList().stream()
-                        .map(it -> new Replica(MetadataRecords.uuid(it.getTopicId()), it.getPartitionId()))
-                        .collect(Collectors.toUnmodifiableSet()),
+                toSet(request.getMissingReplicasList().stream()
+                        .map(it -> new Replica(MetadataRecords.uuid(it.getTopicId()), it.getPartitionId()))),
                 latest);
     }
 
@@ -106,11 +107,15 @@ record PreviousRun(
         return new Latest(
                 end(existing, latest.getPreviousBrokerEpoch(), latest.getRun(), heardWriteCount),
                 directories,
-                latest.getReplicasList().stream()
+                toSet(latest.getReplicasList().stream()
                         .flatMap(topic -> topic.getPartitionIdsList().stream()
-                                .map(id -> new Replica(MetadataRecords.uuid(topic.getTopicId()), id)))
-                        .collect(Collectors.toUnmodifiableSet()),
+                                .map(id -> new Replica(MetadataRecords.uuid(topic.getTopicId()), id)))),
                 others);
+    }
+
+    /// The JDK's immutable sets probe linearly, which takes seconds with the consecutive hash codes of wide topics.
+    private static Set<Replica> toSet(Stream<Replica> replicas) {
+        return replicas.collect(Collectors.toCollection(HashSet::new));
     }
 
     private static End end(@Nullable BrokerRegistration existing, RegisterBrokerRequest request, long heardWriteCount) {
