@@ -113,7 +113,7 @@ final class FoundLogs {
             return choice.current();
         }
         boolean confirmed = duplicates.isNotBehind(choice.current(), choice.other());
-        if (!confirmed || !duplicates.continues(choice.current(), choice.other())) {
+        if (!confirmed || !replaces(choice.current(), choice.other())) {
             missingFolders.add(idOf(choice.current()));
         }
         if (confirmed) {
@@ -121,6 +121,11 @@ final class FoundLogs {
             setOtherAside(choice);
         }
         return choice.current();
+    }
+
+    /// Both logs are open. Retention may have deleted every record that they had in common.
+    private boolean replaces(PartitionLog log, PartitionLog other) {
+        return log.logStartOffset() >= other.logEndOffset() || duplicates.continues(log, other);
     }
 
     /// A move off a full disk can leave an entry there while the log gets another name, in the trash or by an undelete.

@@ -227,11 +227,20 @@ public final class LogDirs implements AutoCloseable {
         for (var directory : directories) {
             if (directory.isOnline()) {
                 try {
-                    moves.resume(directory, logs::get, allOnline, missingFolders::add);
+                    moves.resume(directory, logs::get, allOnline, this::foundOnlyACopy);
                 } catch (IOException e) {
                     directory.fail("Listing unfinished moves failed", e);
                 }
             }
+        }
+    }
+
+    /// A deletion or an undelete may have renamed the log while the copy's directory was offline.
+    private void foundOnlyACopy(TopicIdPartition id) {
+        if (withTrash()
+                .noneMatch(log -> log.topicId().equals(id.topicId())
+                        && log.topicPartition().partition() == id.partition())) {
+            missingFolders.add(id);
         }
     }
 
@@ -300,9 +309,7 @@ public final class LogDirs implements AutoCloseable {
 
     /// To be called before any log is created, moved or removed.
     public Optional<LatestDirectories> inventory() {
-        List<PartitionLog> all =
-                Stream.concat(logs().stream(), trash.logs().stream()).toList();
-        return LatestDirectories.find(directories, runMarks, all, moves);
+        return LatestDirectories.find(directories, runMarks, withTrash().toList(), moves);
     }
 
     /// The [#inventory], unless all directories agree.
@@ -616,10 +623,12 @@ public final class LogDirs implements AutoCloseable {
                 .toList();
     }
 
+    private Stream<PartitionLog> withTrash() {
+        return Stream.concat(logs.values().stream(), trash.logs().stream());
+    }
+
     private List<PartitionLog> withTrashIn(LogDirectory directory) {
-        return Stream.concat(logs.values().stream(), trash.logs().stream())
-                .filter(log -> log.logDir().equals(directory.path()))
-                .toList();
+        return withTrash().filter(log -> log.logDir().equals(directory.path())).toList();
     }
 
     // ---- upkeep

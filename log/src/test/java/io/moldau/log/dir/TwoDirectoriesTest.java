@@ -349,6 +349,31 @@ class TwoDirectoriesTest {
     }
 
     @Test
+    void aLogInTheTrashIsCompleteIfRetentionHasPassedItsOutdatedTwin() throws IOException {
+        runWithoutTheFirstDirectory();
+        append(0, SECOND);
+        append(0, SECOND);
+        append(0, SECOND).advanceLogStartOffset(2);
+        dirs.trash().add(new TopicPartition("topic", 0));
+        dirs.close();
+
+        LogDirs next = open();
+
+        assertThat(next.trash().logs()).singleElement().returns(SECOND, PartitionLog::logDir);
+        assertThat(next.missingFolders()).isEmpty();
+    }
+
+    @Test
+    void anAbandonedCopyIsNoLossIfItsLogIsInTheTrash() throws IOException {
+        PartitionLog log = append(0, FIRST);
+        dirs.moves().abandon(preparedMove(log));
+        dirs.trash().add(log.topicPartition());
+        dirs.close();
+
+        assertThat(open().missingFolders()).isEmpty();
+    }
+
+    @Test
     void aCopyUnderAnotherNameIsNotDeletedAsTheSourceOfAMove() throws IOException {
         PartitionLog log = append(0, FIRST);
         assertThat(dirs.moves().finish(preparedMove(log))).isTrue();
