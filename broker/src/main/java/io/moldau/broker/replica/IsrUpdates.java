@@ -42,9 +42,10 @@ final class IsrUpdates {
         partition.mailbox.submit(() -> {
             if (!(partition.role() instanceof Role.Leader(LeaderState now, int epoch, int self))
                     || now != state
-                    || !now.isFollower(fetch.brokerId())) {
+                    || !(now.follower(fetch.brokerId()) instanceof FollowerPosition known)) {
                 return;
             }
+            boolean movesBack = fetch.offset() < known.logEndOffset() || fetch.startOffset() < known.logStartOffset();
             Replication replication = partition.services.replication();
             partition.raise(
                     now.onFollowerFetch(
@@ -56,6 +57,9 @@ final class IsrUpdates {
                             replication.maxLagNanos(),
                             eligibility),
                     true);
+            if (movesBack) {
+                partition.followerMovedBack();
+            }
             partition.completeLowWaits();
             propose(now.proposeExpansion(fetch.brokerId(), eligibility));
         });

@@ -485,6 +485,12 @@ public final class Partition {
         }
     }
 
+    void followerMovedBack() {
+        for (PartitionWatcher watcher : watchers) {
+            watcher.followerMovedBack();
+        }
+    }
+
     /// Inside the mailbox, after a truncation: the only time that the high watermark falls.
     void resetHighWatermark() {
         LogView view = log.view();

@@ -20,4 +20,7 @@ public interface PartitionWatcher {
     default void highWatermarkRose() {
         partitionChanged(0);
     }
+
+    /// A fetch has lowered a follower's position. Nothing new can be read.
+    default void followerMovedBack() {}
 }

@@ -106,6 +106,15 @@ final class FetchedPartition implements PartitionWatcher {
         }
     }
 
+    /// That fetch may have come late on an abandoned connection, and at an idle partition only another read
+    /// restates the real position. No fetch is woken, because two would overrule each other in a loop.
+    @Override
+    public void followerMovedBack() {
+        if (session.privileged()) {
+            list();
+        }
+    }
+
     private void list() {
         if (LISTED.compareAndSet(this, false, true)) {
             session.list(this);

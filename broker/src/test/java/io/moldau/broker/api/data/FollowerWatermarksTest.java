@@ -1,5 +1,6 @@
 package io.moldau.broker.api.data;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.net.NetworkConfig;
@@ -165,6 +166,21 @@ class FollowerWatermarksTest {
 
         assertThat(fetch(1, Map.of(0, end))).containsExactly(Map.entry(0, end));
         assertThat(fetch(1, Map.of())).isEmpty();
+    }
+
+    @Test
+    void theSessionRestatesAPositionThatALateFetchHasLowered() {
+        append(0);
+        long end = partition(0).logEndOffset();
+        fetch(0, Map.of(0, end));
+        fetch(0, Map.of());
+        var position = requireNonNull(requireNonNull(partition(0).leaderState()).follower(FOLLOWER));
+
+        partition(0).readAsFollower(new Partition.FollowerFetch(FOLLOWER, -1, 0, 0, -1, -1), 1, true);
+        assertThat(position.logEndOffset()).isZero();
+
+        assertThat(fetch(0, Map.of())).isEmpty();
+        assertThat(position.logEndOffset()).isEqualTo(end);
     }
 
     /// A follower that becomes the leader of too few replicas serves only what it knows to be committed.
