@@ -45,7 +45,8 @@ final class IsrUpdates {
                     || !(now.follower(fetch.brokerId()) instanceof FollowerPosition known)) {
                 return;
             }
-            boolean movesBack = fetch.offset() < known.logEndOffset() || fetch.startOffset() < known.logStartOffset();
+            long end = known.logEndOffset();
+            long start = known.logStartOffset();
             Replication replication = partition.services.replication();
             partition.raise(
                     now.onFollowerFetch(
@@ -57,7 +58,7 @@ final class IsrUpdates {
                             replication.maxLagNanos(),
                             eligibility),
                     true);
-            if (movesBack) {
+            if (known.logEndOffset() < end || known.logStartOffset() < start) {
                 partition.followerMovedBack();
             }
             partition.completeLowWaits();

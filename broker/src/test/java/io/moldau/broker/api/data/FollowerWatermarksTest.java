@@ -183,6 +183,19 @@ class FollowerWatermarksTest {
         assertThat(position.logEndOffset()).isEqualTo(end);
     }
 
+    /// A waiting fetch would otherwise read again without end.
+    @Test
+    void aLateFetchThatIsIgnoredCausesNoRead() {
+        append(0);
+        partition(0).readAsFollower(new Partition.FollowerFetch(FOLLOWER, 5, 1, 0, -1, -1), 1, true);
+        assertThat(partition(0).highWatermark()).isOne();
+        FetchSession session = session(true, false);
+
+        partition(0).readAsFollower(new Partition.FollowerFetch(FOLLOWER, -1, 0, 0, -1, -1), 1, true);
+
+        assertThat(session.hasChanges()).isFalse();
+    }
+
     /// A follower that becomes the leader of too few replicas serves only what it knows to be committed.
     @Test
     void theNextResponseCarriesItForWhicheverPartition() {
