@@ -11,7 +11,7 @@ import java.util.Optional;
 /// restored or removed then need not cost those logs their eligibility.
 ///
 /// @param previousBrokerEpoch as [LogDirs#previousBrokerEpoch], of these directories alone
-/// @param replicas those whose log is in one of these, or stays in another that the same process used
+/// @param replicas those with a log in these directories; the metadata names the target of a move too early for that
 /// @param othersAreEmpty whether no directory failed in the previous run, and no log was found in the others
 public record LatestDirectories(
         List<Path> paths,
@@ -20,7 +20,14 @@ public record LatestDirectories(
         List<TopicIdPartition> replicas,
         boolean othersAreEmpty) {
 
-    private record Evidence(long previousBrokerEpoch, RunMarks.Previous previous) {}
+    private record Evidence(long previousBrokerEpoch, RunMarks.Previous previous) {
+        boolean isClean() {
+            return previousBrokerEpoch >= 0;
+        }
+    }
+
+    private static final Comparator<RunMarks.Previous> BY_WRITES =
+            Comparator.comparingLong(RunMarks.Previous::writeCount);
 
     private static final Comparator<Evidence> BY_AGE = Comparator.<Evidence>comparingLong(
                     it -> it.previous().brokerEpoch())
@@ -30,43 +37,47 @@ public record LatestDirectories(
             .thenComparingLong(it -> it.previous().writeCount());
 
     /// Empty after `metadata accept`, as broker epochs repeat in another history.
-    static Optional<LatestDirectories> find(
-            List<LogDirectory> directories, RunMarks marks, List<PartitionLog> logs, LogDirMoves moves) {
+    static Optional<LatestDirectories> find(List<LogDirectory> directories, RunMarks marks, List<PartitionLog> logs) {
         var online = directories.stream().filter(LogDirectory::isOnline).toList();
         Evidence latest =
                 online.stream().map(it -> evidence(it, marks)).max(BY_AGE).orElse(null);
-        List<Path> paths = online.stream()
-                .filter(it -> evidence(it, marks).equals(latest))
-                .map(LogDirectory::path)
-                .toList();
         if (latest == null || marks.previous().wasInvalidated()) {
             return Optional.empty();
         }
-        List<Path> ofSameRun = online.stream()
-                .filter(it ->
-                        marks.previousIn(it).brokerEpoch() == latest.previous().brokerEpoch())
+        var newest =
+                online.stream().filter(it -> evidence(it, marks).equals(latest)).toList();
+        RunMarks.Previous mark =
+                newest.stream().map(marks::previousIn).max(BY_WRITES).orElseThrow();
+        var lagging = online.stream()
+                .filter(it -> !newest.contains(it) && lagsOnlyByAKill(evidence(it, marks), latest, mark))
+                .toList();
+        // A clean stop's full write count shows whether a directory without one is as recent.
+        Evidence common = lagging.stream()
+                .map(marks::previousIn)
+                .min(BY_WRITES)
+                .map(it -> new Evidence(-1, it))
+                .orElse(latest.isClean() ? new Evidence(latest.previousBrokerEpoch(), mark) : latest);
+        List<Path> paths = online.stream()
+                .filter(it -> newest.contains(it) || lagging.contains(it))
                 .map(LogDirectory::path)
                 .toList();
-        // The metadata may name the target of a move, whose evidence must not count for a log in a weaker source.
         List<TopicIdPartition> replicas = logs.stream()
-                .filter(log -> paths.contains(log.logDir())
-                        || (ofSameRun.contains(log.logDir()) && moves.of(log.topicPartition()) == null))
+                .filter(log -> paths.contains(log.logDir()))
                 .map(log -> new TopicIdPartition(log.topicId(), log.topicPartition()))
                 .toList();
-        boolean othersAreEmpty =
-                !latest.previous().outlivedFailure() && logs.stream().allMatch(log -> paths.contains(log.logDir()));
-        // Its full write count shows whether a directory without a clean stop is as recent.
-        RunMarks.Previous previous = online.stream()
-                .filter(it -> paths.contains(it.path()))
-                .map(marks::previousIn)
-                .max(Comparator.comparingLong(RunMarks.Previous::writeCount))
-                .orElseThrow();
+        boolean othersAreEmpty = !mark.outlivedFailure() && replicas.size() == logs.size();
         return Optional.of(new LatestDirectories(
-                paths,
-                latest.previousBrokerEpoch(),
-                latest.previousBrokerEpoch() < 0 ? latest.previous() : previous,
-                replicas,
-                othersAreEmpty));
+                paths, common.previousBrokerEpoch(), common.previous(), replicas, othersAreEmpty));
+    }
+
+    /// A kill can come between the marks of one round, or between the clean stops of two directories.
+    private static boolean lagsOnlyByAKill(Evidence other, Evidence latest, RunMarks.Previous latestMark) {
+        RunMarks.Previous mark = other.previous();
+        return mark.sameBoot()
+                && mark.sameFiles()
+                && mark.brokerEpoch() == latestMark.brokerEpoch()
+                && mark.writeCount() >= latestMark.writeCount() - 1
+                && (!latest.isClean() || latest.previousBrokerEpoch() == mark.brokerEpoch());
     }
 
     /// The witness and the write count are not fsynced, and matter only after a kill.

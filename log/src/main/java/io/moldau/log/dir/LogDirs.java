@@ -309,7 +309,7 @@ public final class LogDirs implements AutoCloseable {
 
     /// To be called before any log is created, moved or removed.
     public Optional<LatestDirectories> inventory() {
-        return LatestDirectories.find(directories, runMarks, withTrash().toList(), moves);
+        return LatestDirectories.find(directories, runMarks, withTrash().toList());
     }
 
     /// The [#inventory], unless all directories agree.

@@ -16,7 +16,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LatestDirectoriesTest {
 
@@ -89,6 +92,7 @@ class LatestDirectoriesTest {
     @Test
     void theWriteCountOfACleanStopIsReportedInFull() throws IOException {
         run(5, FIRST, SECOND).close(5);
+        disk.cutPower(SimulatedStorage.Unforced.LOST);
         disk.delete(SECOND.resolve(CleanShutdownMarker.FILE_NAME));
 
         LogDirs dirs = open(FIRST, SECOND);
@@ -99,7 +103,7 @@ class LatestDirectoriesTest {
     }
 
     @Test
-    void theLogsInADirectoryThatMissedARunAreNotListed() throws IOException {
+    void onlyTheLogsInTheLatestDirectoriesAreListed() throws IOException {
         LogDirs dirs = run(5, FIRST, SECOND, ADDED);
         create(dirs, 0, FIRST);
         create(dirs, 1, ADDED);
@@ -119,17 +123,43 @@ class LatestDirectoriesTest {
     }
 
     @Test
-    void theLogsThatStayInAWeakerDirectoryOfTheSameRunAreListedToo() throws IOException {
+    void aKillBetweenTwoCleanStopsIsAKillOfBothDirectories() throws IOException {
         LogDirs dirs = run(5, FIRST, SECOND);
         create(dirs, 0, SECOND);
-        dirs.moves().begin(create(dirs, 1, SECOND), FIRST);
         dirs.close(5);
         disk.delete(SECOND.resolve(CleanShutdownMarker.FILE_NAME));
 
         LatestDirectories latest = open(FIRST, SECOND).inventory().orElseThrow();
 
-        assertThat(latest.paths()).containsExactly(FIRST);
-        assertThat(latest.replicas()).extracting(TopicIdPartition::partition).containsExactly(0);
+        assertThat(latest.paths()).containsExactly(FIRST, SECOND);
+        assertThat(latest.previousBrokerEpoch()).isEqualTo(-1);
+        assertThat(latest.previous()).isEqualTo(new RunMarks.Previous(5, true, true, 1));
+        assertThat(latest.replicas()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, true, true", "2, true, false", "1, false, false"})
+    void aDirectoryMayLagByOneMarkIfItIsNoCopy(int marksBehind, boolean sameFiles, boolean isLatest)
+            throws IOException {
+        create(run(5, FIRST, SECOND), 0, SECOND);
+        disk.killProcess();
+        rewriteMark(FIRST, it -> new RunMark(5, it.writeCount() + marksBehind, it.bootId(), it.witnessStamp()));
+        if (!sameFiles) {
+            rewriteMark(SECOND, it -> new RunMark(5, it.writeCount(), it.bootId(), "other"));
+        }
+
+        LatestDirectories latest = open(FIRST, SECOND).inventory().orElseThrow();
+
+        assertThat(latest.paths()).isEqualTo(isLatest ? List.of(FIRST, SECOND) : List.of(FIRST));
+        assertThat(latest.replicas()).hasSize(isLatest ? 1 : 0);
+        assertThat(latest.previous().writeCount()).isEqualTo(isLatest ? 1 : 1 + marksBehind);
+    }
+
+    private void rewriteMark(Path directory, UnaryOperator<RunMark> change) throws IOException {
+        Path file = directory.resolve(RunMarks.MARK);
+        disk.overwrite(
+                file,
+                change.apply(RunMark.parse(disk.readAll(file)).orElseThrow()).toBytes());
     }
 
     @Test

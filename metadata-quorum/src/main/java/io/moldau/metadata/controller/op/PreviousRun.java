@@ -57,7 +57,7 @@ record PreviousRun(
 
     /// How the previous process left those of its directories that have the latest evidence.
     ///
-    /// @param replicas those whose log is there, or in another directory of that process
+    /// @param replicas those whose log is there
     record Latest(End end, List<Uuid> directories, Set<Replica> replicas, Others others) {}
 
     /// @param existing the registration that is being replaced, null if there is none
