@@ -750,6 +750,7 @@ public final class LogDirs implements AutoCloseable {
     private void close(ToLongFunction<LogDirectory> brokerEpoch) {
         recovery.stop();
         moves.close();
+        runMarks.advanceForStop();
         for (var directory : directories) {
             directory.close(withTrashIn(directory), brokerEpoch.applyAsLong(directory), recovery::isPending);
         }

@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,6 +66,7 @@ public final class RunMarks {
     private final List<Writer> writers;
     private final Map<LogDirectory, Previous> byDirectory = new LinkedHashMap<>();
     private final Previous previous;
+    private final ReentrantLock round = new ReentrantLock();
     private volatile long brokerEpoch = -1;
     private volatile long writeCount;
 
@@ -108,21 +110,45 @@ public final class RunMarks {
     public void registered(long epoch) {
         // Called for every change of metadata, which must not wait for a round that a hung disk holds up.
         if (epoch != brokerEpoch) {
-            synchronized (this) {
+            round.lock();
+            try {
                 brokerEpoch = epoch;
                 writeAll(true);
+            } finally {
+                round.unlock();
             }
         }
     }
 
     /// Counts up if a log was written to or a directory has failed since the last call.
-    synchronized void advance() {
+    void advance() {
+        round.lock();
+        try {
+            advance(false);
+        } finally {
+            round.unlock();
+        }
+    }
+
+    /// Before the first clean-shutdown marker, so that a copy of another directory has a lower count. A round that a
+    /// hung disk holds up must not keep the other directories from stopping.
+    void advanceForStop() {
+        if (writers.size() > 1 && round.tryLock()) {
+            try {
+                advance(true);
+            } finally {
+                round.unlock();
+            }
+        }
+    }
+
+    private void advance(boolean sync) {
         boolean written = false;
         for (var writer : writers) {
             written |= writer.directory.takeWritten();
         }
         if (brokerEpoch >= 0 && (written || writeCount < leastCount())) {
-            writeAll(false);
+            writeAll(sync);
         }
     }
 

@@ -123,6 +123,17 @@ class LatestDirectoriesTest {
     }
 
     @Test
+    void aStopCountsTheWritesSinceTheLastRound() throws IOException {
+        LogDirs dirs = run(5, FIRST, SECOND);
+        long ofACopy = dirs.runMarks().writeCount();
+        create(dirs, 0, SECOND);
+        dirs.close(5);
+        disk.cutPower(SimulatedStorage.Unforced.LOST);
+
+        assertThat(open(FIRST, SECOND).runMarks().previous().writeCount()).isGreaterThan(ofACopy);
+    }
+
+    @Test
     void aKillBetweenTwoCleanStopsIsAKillOfBothDirectories() throws IOException {
         LogDirs dirs = run(5, FIRST, SECOND);
         create(dirs, 0, SECOND);
@@ -133,7 +144,7 @@ class LatestDirectoriesTest {
 
         assertThat(latest.paths()).containsExactly(FIRST, SECOND);
         assertThat(latest.previousBrokerEpoch()).isEqualTo(-1);
-        assertThat(latest.previous()).isEqualTo(new RunMarks.Previous(5, true, true, 1));
+        assertThat(latest.previous()).isEqualTo(new RunMarks.Previous(5, true, true, 2));
         assertThat(latest.replicas()).hasSize(1);
     }
 
