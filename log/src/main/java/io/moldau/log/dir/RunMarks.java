@@ -9,7 +9,6 @@ import io.moldau.log.recovery.CleanShutdownMarker;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -216,9 +215,16 @@ public final class RunMarks {
             long next = Math.max(count, least);
             boolean durable = sync || next / FAILURE_STEP > count / FAILURE_STEP;
             Path witness = directory.path().resolve(WITNESS);
-            overwrite(witness, "%019d\n".formatted(next).getBytes(StandardCharsets.UTF_8), false);
+            Path markFile = directory.path().resolve(MARK);
+            overwrite(
+                    witness, RunWitness.toBytes(next, storage.exists(markFile) ? storage.stamp(markFile) : ""), false);
+            if (!directory.isOnline()) {
+                // It failed meanwhile, and its witness may just have been created again.
+                storage.delete(witness);
+                return;
+            }
             var mark = new RunMark(brokerEpoch, next, storage.bootId(), storage.stamp(witness));
-            overwrite(directory.path().resolve(MARK), mark.toBytes(), durable);
+            overwrite(markFile, mark.toBytes(), durable);
             if (durable) {
                 storage.syncDirectory(directory.path());
             }
@@ -301,7 +307,12 @@ public final class RunMarks {
     private boolean hasWitness(Path directory, RunMark mark) {
         Path witness = directory.resolve(WITNESS);
         try {
-            return storage.exists(witness) && storage.stamp(witness).equals(mark.witnessStamp());
+            return storage.exists(witness)
+                    && (storage.stamp(witness).equals(mark.witnessStamp())
+                            || RunWitness.follows(
+                                    storage.readAll(witness),
+                                    mark.writeCount(),
+                                    storage.stamp(directory.resolve(MARK))));
         } catch (IOException e) {
             LOG.warn("The witness cannot be read file={}", witness, e);
             return false;

@@ -91,6 +91,37 @@ class RunMarksTest {
     }
 
     @Test
+    void aKillAtAnyStepOfARoundLeavesTheSameFiles() throws IOException {
+        boolean crashed = true;
+        for (int step = 1; crashed; step++) {
+            var disk = new SimulatedStorage(time, new Random(step));
+            LogDirs dirs = run(disk, DATA);
+            time.advanceMillis(500);
+            dirs.directoryAt(DATA).beforeFirstChange(dirs.getOrCreate(PARTITION, LogConfig.DEFAULTS));
+            disk.crashAt(step);
+            dirs.runMarks().advance();
+            crashed = disk.hasCrashed();
+            disk.killProcess();
+
+            assertThat(previous(disk, DATA).sameFiles()).as("step %d", step).isTrue();
+        }
+    }
+
+    @Test
+    void aCopyFromWithinARoundIsNotTheSameFiles() throws IOException {
+        kill(run(storage, DATA));
+        Path mark = DATA.resolve(RunMarks.MARK);
+        byte[] witness = RunWitness.toBytes(1_000, storage.stamp(mark));
+        time.advanceMillis(500);
+        storage.replace(DATA.resolve(RunMarks.WITNESS), witness, true);
+        assertThat(previous(storage, DATA).sameFiles()).isTrue();
+
+        storage.replace(mark, storage.readAll(mark), true);
+
+        assertThat(previous(storage, DATA).sameFiles()).isFalse();
+    }
+
+    @Test
     void aPowerLossKeepsTheEpochAndShowsAnotherBoot() throws IOException {
         run(storage, DATA).abandon();
         storage.cutPower(SimulatedStorage.Unforced.LOST);

@@ -14,7 +14,7 @@ import java.util.Optional;
 public enum FileFormat {
     /// Includes the formula of the log digests in it.
     LOG_JOURNAL("moldau-log-checkpoint|moldau-log-journal-\\d+", 1, 1),
-    /// The witness is never parsed and belongs to its mark.
+    /// The witness belongs to its mark, and other content in it only proves nothing.
     RUN_MARK("moldau-run|moldau-run-witness", 1, 1),
     METADATA_POSITION("moldau-metadata-position(\\.old)?", 1, 1),
     /// Written from level 2 on.
