@@ -71,10 +71,7 @@ record PreviousRun(
         End end = end(existing, request, heardWriteCount);
         Latest latest = latest(existing, request, hasAll, heardWriteCount);
         // After a reboot, this is the only sign of a copy that was taken while the process ran.
-        boolean isOlderThanCleanStop = latest != null
-                && latest.end() == End.CLEAN
-                && request.getPreviousRun().getWriteCount()
-                        < request.getLatestRun().getRun().getWriteCount();
+        boolean isOlderThanCleanStop = latest != null && latest.end() == End.CLEAN && mayLackWrites(request);
         return new PreviousRun(
                 end == End.MACHINE_FAILED && isOlderThanCleanStop ? End.REPLACED : end,
                 directories,
@@ -82,6 +79,12 @@ record PreviousRun(
                 toSet(request.getMissingReplicasList().stream()
                         .map(it -> new Replica(MetadataRecords.uuid(it.getTopicId()), it.getPartitionId()))),
                 latest);
+    }
+
+    /// Whether the weakest directory may be older than the latest. Release 7579ab85 reports only a count's failures.
+    private static boolean mayLackWrites(RegisterBrokerRequest request) {
+        long latest = request.getLatestRun().getRun().getWriteCount();
+        return request.getPreviousRun().getWriteCount() < latest || latest % WriteCounts.FAILURE_STEP == 0;
     }
 
     private static @Nullable Latest latest(

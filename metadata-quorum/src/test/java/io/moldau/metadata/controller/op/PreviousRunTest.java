@@ -219,6 +219,16 @@ class PreviousRunTest {
     }
 
     @Test
+    void aCleanStopWithoutAWriteCountIsTakenToBeLater() {
+        var other = latest(killed().setWriteCount(0))
+                .setLogDirs(0, MetadataRecords.id(new Uuid(61, 0)))
+                .setPreviousBrokerEpoch(EPOCH);
+
+        assertThat(standings(with(killed().setSameBoot(false)).setLatestRun(other)))
+                .containsOnly(Standing.NONE);
+    }
+
+    @Test
     void aRemovedFolderAffectsOnlyItsPartitionEvenAfterACleanStop() {
         var request = with(killed())
                 .setPreviousBrokerEpoch(EPOCH)
