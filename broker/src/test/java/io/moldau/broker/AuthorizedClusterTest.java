@@ -114,6 +114,7 @@ class AuthorizedClusterTest {
                                 alice(ResourceType.TOPIC, "t", AclOperation.DESCRIBE)))
                         .all()
                         .get();
+                Await.until("all brokers have the ACLs", () -> allHaveAcls(cluster, 2));
                 producer.initTransactions();
                 producer.beginTransaction();
                 assertThatThrownBy(() -> producer.send(new ProducerRecord<>("t", 0, "k", "v"))
@@ -123,7 +124,7 @@ class AuthorizedClusterTest {
                 admin.createAcls(List.of(alice(ResourceType.TOPIC, "t", AclOperation.WRITE)))
                         .all()
                         .get();
-                Await.whileTrue(() -> !knowsAll(cluster));
+                Await.until("all brokers have the ACLs", () -> allHaveAcls(cluster, 3));
                 producer.beginTransaction();
                 for (int partition = 0; partition < 3; partition++) {
                     producer.send(new ProducerRecord<>("t", partition, "k", "v"))
@@ -149,9 +150,10 @@ class AuthorizedClusterTest {
         }
     }
 
-    private static boolean knowsAll(TestCluster cluster) {
+    /// CreateAcls waits only for the broker that it was sent to.
+    private static boolean allHaveAcls(TestCluster cluster, int count) {
         return cluster.nodes().stream()
                 .allMatch(node ->
-                        node.metadata().image().security().acls().entries().size() == 3);
+                        node.metadata().image().security().acls().entries().size() == count);
     }
 }
