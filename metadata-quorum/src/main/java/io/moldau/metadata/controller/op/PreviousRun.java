@@ -162,8 +162,9 @@ record PreviousRun(
         if (!isListed && latest.others() == Others.LOST) {
             return withEnd(End.REPLACED);
         }
+        Uuid directory = partition.directory(brokerId);
         boolean isInLatest = (isListed || latest.others() == Others.EMPTY)
-                && latest.directories().contains(partition.directory(brokerId));
+                && (directory.equals(Uuid.ZERO) || latest.directories().contains(directory));
         return isInLatest ? withEnd(latest.end()) : this;
     }
 

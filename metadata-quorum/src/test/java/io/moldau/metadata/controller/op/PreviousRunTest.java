@@ -20,6 +20,7 @@ import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.RegisterBrokerRecord;
 import io.moldau.metadata.record.TopicRecord;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /// Broker 0 registers again. It was the last leader of two partitions, and is their only eligible leader.
@@ -226,6 +227,23 @@ class PreviousRunTest {
 
         assertThat(standings(with(killed().setSameBoot(false)).setLatestRun(other)))
                 .containsOnly(Standing.NONE);
+    }
+
+    @Test
+    void aListedLogNeedsNoAssignedDirectory() {
+        List<Uuid> directories = List.of(new Uuid(60, 0));
+        var latest = new PreviousRun.Latest(
+                PreviousRun.End.CLEAN,
+                directories,
+                Set.of(new PreviousRun.Replica(TOPIC, 0)),
+                PreviousRun.Others.WEAKER);
+        var previous = new PreviousRun(PreviousRun.End.REPLACED, directories, true, Set.of(), latest);
+        List<Integer> only = List.of(0);
+        List<Integer> none = List.of();
+        var unassigned = new PartitionRegistration(
+                only, List.of(Uuid.ZERO), only, none, none, none, none, 0, LeaderRecoveryState.RECOVERED, 0, 0);
+
+        assertThat(previous.forReplica(0, TOPIC, 0, unassigned).end()).isEqualTo(PreviousRun.End.CLEAN);
     }
 
     @Test
