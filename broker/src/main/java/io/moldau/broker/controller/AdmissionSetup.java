@@ -2,8 +2,8 @@ package io.moldau.broker.controller;
 
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.lifecycle.PositionFile;
-import io.moldau.common.disk.StrictFiles;
 import io.moldau.metadata.MetadataQuorumConfig;
+import io.moldau.metadata.quorum.StrictFiles;
 import io.moldau.metadata.quorum.Voter;
 import io.moldau.metadata.quorum.admission.AdmissionSettings;
 import io.moldau.metadata.quorum.admission.AdoptedMetadata;

@@ -1,7 +1,7 @@
 package io.moldau.metadata.quorum.admission;
 
 import io.moldau.common.disk.DurableDirectories;
-import io.moldau.common.disk.StrictFiles;
+import io.moldau.metadata.quorum.StrictFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package io.moldau.metadata.quorum.admission;
 
-import io.moldau.common.disk.StrictFiles;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.snapshot.ImageReader;
 import io.moldau.metadata.image.snapshot.ImageWriter;
+import io.moldau.metadata.quorum.StrictFiles;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

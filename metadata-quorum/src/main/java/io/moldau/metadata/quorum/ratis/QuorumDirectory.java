@@ -5,7 +5,7 @@ import io.moldau.common.Uuid;
 import io.moldau.common.disk.DurableDirectories;
 import io.moldau.common.disk.FileFormat;
 import io.moldau.common.disk.NewerFormatException;
-import io.moldau.common.disk.StrictFiles;
+import io.moldau.metadata.quorum.StrictFiles;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.ByteBuffer;

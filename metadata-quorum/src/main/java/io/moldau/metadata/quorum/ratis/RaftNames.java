@@ -1,6 +1,6 @@
 package io.moldau.metadata.quorum.ratis;
 
-import io.moldau.common.disk.StrictFiles;
+import io.moldau.metadata.quorum.StrictFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

@@ -2,9 +2,9 @@ package io.moldau.metadata.quorum.ratis;
 
 import io.moldau.common.Uuid;
 import io.moldau.common.disk.DurableDirectories;
-import io.moldau.common.disk.StrictFiles;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.snapshot.ImageWriter;
+import io.moldau.metadata.quorum.StrictFiles;
 import io.moldau.metadata.quorum.Voter;
 import java.io.BufferedOutputStream;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.moldau.metadata.quorum.ratis;
 
 import io.moldau.common.Uuid;
 import io.moldau.common.disk.FileFormat;
-import io.moldau.common.disk.StrictFiles;
+import io.moldau.metadata.quorum.StrictFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

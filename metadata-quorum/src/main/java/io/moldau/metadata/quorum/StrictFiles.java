@@ -1,4 +1,4 @@
-package io.moldau.common.disk;
+package io.moldau.metadata.quorum;
 
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
