@@ -1,10 +1,10 @@
 package io.moldau.log.dir;
 
-import static io.moldau.common.disk.WriteCounts.FAILURE_STEP;
+import static io.moldau.common.WriteCounts.FAILURE_STEP;
 
+import io.moldau.common.WriteCounts;
 import io.moldau.common.disk.FileFormat;
 import io.moldau.common.disk.NewerFormatException;
-import io.moldau.common.disk.WriteCounts;
 import io.moldau.log.recovery.CleanShutdownMarker;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;

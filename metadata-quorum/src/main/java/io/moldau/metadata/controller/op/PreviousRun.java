@@ -1,7 +1,7 @@
 package io.moldau.metadata.controller.op;
 
 import io.moldau.common.Uuid;
-import io.moldau.common.disk.WriteCounts;
+import io.moldau.common.WriteCounts;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.message.LatestRun;
 import io.moldau.metadata.message.RegisterBrokerRequest;

@@ -3,7 +3,7 @@ package io.moldau.metadata.controller.op;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.common.Uuid;
-import io.moldau.common.disk.WriteCounts;
+import io.moldau.common.WriteCounts;
 import io.moldau.metadata.controller.BrokerProcesses;
 import io.moldau.metadata.controller.ControllerSettings;
 import io.moldau.metadata.controller.TestImages;

@@ -1,4 +1,4 @@
-package io.moldau.common.disk;
+package io.moldau.common;
 
 /// The write count of a run, which log directories store and a broker reports to the controller.
 public final class WriteCounts {
