@@ -123,7 +123,13 @@ public final class RunMarks {
     void advance() {
         round.lock();
         try {
-            advance(false);
+            boolean written = false;
+            for (var writer : writers) {
+                written |= writer.directory.takeWritten();
+            }
+            if (brokerEpoch >= 0 && (written || writeCount < leastCount())) {
+                writeAll(false);
+            }
         } finally {
             round.unlock();
         }
@@ -132,22 +138,12 @@ public final class RunMarks {
     /// Before the first clean-shutdown marker, so that a copy of another directory has a lower count. A round that a
     /// hung disk holds up must not keep the other directories from stopping.
     void advanceForStop() {
-        if (writers.size() > 1 && round.tryLock()) {
+        if (brokerEpoch >= 0 && writers.size() > 1 && round.tryLock()) {
             try {
-                advance(true);
+                writeAll(true);
             } finally {
                 round.unlock();
             }
-        }
-    }
-
-    private void advance(boolean sync) {
-        boolean written = false;
-        for (var writer : writers) {
-            written |= writer.directory.takeWritten();
-        }
-        if (brokerEpoch >= 0 && (written || writeCount < leastCount())) {
-            writeAll(sync);
         }
     }
 

@@ -123,10 +123,9 @@ class LatestDirectoriesTest {
     }
 
     @Test
-    void aStopCountsTheWritesSinceTheLastRound() throws IOException {
+    void aStopOutcountsEveryCopyEvenWithoutNewWrites() throws IOException {
         LogDirs dirs = run(5, FIRST, SECOND);
         long ofACopy = dirs.runMarks().writeCount();
-        create(dirs, 0, SECOND);
         dirs.close(5);
         disk.cutPower(SimulatedStorage.Unforced.LOST);
 

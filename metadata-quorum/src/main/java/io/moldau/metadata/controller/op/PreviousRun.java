@@ -70,10 +70,11 @@ record PreviousRun(
                 && directories.containsAll(existing.logDirs());
         End end = end(existing, request, heardWriteCount);
         Latest latest = latest(existing, request, hasAll, heardWriteCount);
-        // After a reboot, this is the only sign of a copy that was taken while the process ran.
-        boolean isOlderThanCleanStop = latest != null && latest.end() == End.CLEAN && mayLackWrites(request);
+        // No directory had a power loss if another shows the same boot, or a later clean stop.
+        boolean weakestIsACopy =
+                latest != null && (latest.end() == End.KILLED || (latest.end() == End.CLEAN && mayLackWrites(request)));
         return new PreviousRun(
-                end == End.MACHINE_FAILED && isOlderThanCleanStop ? End.REPLACED : end,
+                end == End.MACHINE_FAILED && weakestIsACopy ? End.REPLACED : end,
                 directories,
                 hasAll,
                 toSet(request.getMissingReplicasList().stream()

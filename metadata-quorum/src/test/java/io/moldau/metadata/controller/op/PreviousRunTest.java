@@ -220,6 +220,14 @@ class PreviousRunTest {
     }
 
     @Test
+    void aNewDirectoryDoesNotMakeASnapshotLookLikeAPowerLoss() {
+        var other = latest(killed()).setLogDirs(0, MetadataRecords.id(new Uuid(61, 0)));
+        var besideUnmarked = killed().setSameBoot(false).setSameFiles(false).setWriteCount(0);
+
+        assertThat(standings(with(besideUnmarked).setLatestRun(other))).containsOnly(Standing.NONE);
+    }
+
+    @Test
     void aCleanStopWithoutAWriteCountIsTakenToBeLater() {
         var other = latest(killed().setWriteCount(0))
                 .setLogDirs(0, MetadataRecords.id(new Uuid(61, 0)))
