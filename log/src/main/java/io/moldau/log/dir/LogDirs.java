@@ -752,6 +752,7 @@ public final class LogDirs implements AutoCloseable {
         moves.close();
         runMarks.advanceForStop();
         for (var directory : directories) {
+            runMarks.fsyncForStop(directory);
             directory.close(withTrashIn(directory), brokerEpoch.applyAsLong(directory), recovery::isPending);
         }
         trash.clear();

@@ -133,6 +133,16 @@ class LatestDirectoriesTest {
     }
 
     @Test
+    void aStopWaitsForNoDiskBeforeItsTurn() throws IOException {
+        LogDirs dirs = run(5, FIRST, SECOND);
+        int fsyncs = disk.forces();
+
+        dirs.runMarks().advanceForStop();
+
+        assertThat(disk.forces()).isEqualTo(fsyncs);
+    }
+
+    @Test
     void aKillBetweenTwoCleanStopsIsAKillOfBothDirectories() throws IOException {
         LogDirs dirs = run(5, FIRST, SECOND);
         create(dirs, 0, SECOND);
