@@ -320,7 +320,8 @@ final class ControllerRole implements AutoCloseable {
                             probe(),
                             transport),
                     admission,
-                    services.hazards());
+                    services.hazards(),
+                    services.storage().mountId(config.metadataLogDir()));
         } catch (IOException e) {
             throw new StartException("The metadata quorum cannot start: " + e.getMessage(), e);
         }

@@ -181,9 +181,17 @@ public final class MetadataQuorumNode implements AutoCloseable {
     /// @param admission of this controller; closed with the node once that has started
     public static MetadataQuorumNode start(
             MetadataQuorumConfig config, Services services, Admission admission, Hazards hazards) throws IOException {
+        return start(config, services, admission, hazards, "");
+    }
+
+    /// @param mountId differs after the directory's volume was mounted again; empty if it is unknown
+    public static MetadataQuorumNode start(
+            MetadataQuorumConfig config, Services services, Admission admission, Hazards hazards, String mountId)
+            throws IOException {
         Time time = services.time();
         QuorumDirectory directory = QuorumDirectory.open(
                 config.directory(), config.nodeId(), config.clusterId(), config.directoryId(), services.random());
+        directory.mountedAs(mountId);
         var quorum = new RatisQuorum(
                 ratisConfig(config, directory),
                 directory,

@@ -188,7 +188,9 @@ class FileFormatsTest {
                 bytes -> {
                     var buffer = ByteBuffer.wrap(bytes);
                     int end = 4 + buffer.getInt(0);
-                    buffer.putShort(end - 2, (short) 99);
+                    // The version follows the generation, the boot, the marker's time and the directory's id.
+                    int id = 27 + buffer.getShort(17);
+                    buffer.putShort(id + 2 + buffer.getShort(id), (short) 99);
                     return buffer.putInt(4, (int) crc(bytes, 8, end)).array();
                 },
                 "format version 99");

@@ -43,14 +43,17 @@ final class JournalReplay {
     // What notes said of where logs begin whose state was not found.
     final Map<TopicPartition, Long> unseenLogStarts = new HashMap<>();
     final String directoryId;
+    final String mountId;
     private final Set<TopicPartition> seen = new HashSet<>();
     private final String currentBoot;
     private boolean foreign;
     long generation = -1;
     long markerMs = NOT_CLEAN;
-    boolean sameBoot = true;
+    /// Whether neither a reboot nor another mount can have lost writes that were not fsynced.
+    boolean sameMount = true;
 
-    JournalReplay(String currentBoot, String directoryId) {
+    JournalReplay(String currentBoot, String mountId, String directoryId) {
+        this.mountId = mountId;
         this.currentBoot = currentBoot;
         this.directoryId = directoryId;
     }
@@ -153,7 +156,7 @@ final class JournalReplay {
                 generation = number;
                 markerMs = marker;
                 // After a clean stop everything was forced, whatever happened to the machine.
-                sameBoot &= markerMs != NOT_CLEAN || (!currentBoot.isEmpty() && currentBoot.equals(boot));
+                sameMount &= markerMs != NOT_CLEAN || isCurrent(boot, mountAfterVersion(in));
             }
             case STATE -> readState(in);
             case DIRTY -> {
@@ -187,6 +190,15 @@ final class JournalReplay {
                 // as dirty.
             }
         }
+    }
+
+    /// Empty in a header of an earlier release.
+    private static String mountAfterVersion(ByteBuffer header) {
+        return header.remaining() > Short.BYTES ? text(header.position(header.position() + Short.BYTES)) : "";
+    }
+
+    private boolean isCurrent(String boot, String mount) {
+        return !currentBoot.isEmpty() && currentBoot.equals(boot) && (mount.isEmpty() || mount.equals(mountId));
     }
 
     private static String text(ByteBuffer in) {

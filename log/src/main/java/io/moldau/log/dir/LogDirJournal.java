@@ -46,12 +46,12 @@ import org.slf4j.LoggerFactory;
 /// which generation the file is (a checkpoint of generation N stands for all journals before N), in which run of
 /// the operating system it was written, and, for the checkpoint of a clean stop, the time of the clean-shutdown
 /// marker. If that is not the marker's time any more, another program has used the directory since, and nothing
-/// here is believed. The header ends with the format version; a new kind of frame needs a new version.
+/// here is believed. The header ends with the format version and the mount; a new kind of frame needs a new version.
 ///
 /// Kafka's own files cannot do this: they hold offsets only and are written once a minute. Kafka ignores these.
 ///
 /// Thread-safe. Appends to the journal are not forced, except where a method says so: what the machine's failure
-/// can take away is checked at the next start, because then the run of the operating system is another one.
+/// can take away is checked at the next start, because then the boot or the mount is another one.
 final class LogDirJournal {
 
     static final String CHECKPOINT = "moldau-log-checkpoint";
@@ -64,6 +64,7 @@ final class LogDirJournal {
     private final LogStorage storage;
     private final Path logDir;
     private final String directoryId;
+    private final String mountId;
     private final Map<TopicPartition, RememberedLog> logs;
     private final Map<TopicPartition, Long> notedLogStarts;
     // Taken before the lock of the journal itself; while it is held the open file is not closed.
@@ -96,6 +97,7 @@ final class LogDirJournal {
         this.storage = storage;
         this.logDir = logDir;
         this.directoryId = replay.directoryId;
+        this.mountId = replay.mountId;
         this.logs = replay.logs;
         this.notedLogStarts = replay.unseenLogStarts;
         this.generation = generation;
@@ -111,7 +113,7 @@ final class LogDirJournal {
         var journals = journalsIn(storage, logDir);
         // By its name, because an I/O error makes a file seem not to exist.
         boolean hasCheckpoint = storage.list(logDir).contains(CHECKPOINT);
-        var replay = new JournalReplay(storage.bootId(), directoryId(storage, logDir));
+        var replay = newReplay(storage, logDir);
         boolean damaged = false;
         if (hasCheckpoint) {
             damaged = !replay.read(logDir.resolve(CHECKPOINT), storage);
@@ -147,7 +149,7 @@ final class LogDirJournal {
         if (lacking || torn) {
             MissedRenames.apply(storage, logDir, replay.logs);
         }
-        boolean notesMayBeMissing = damaged || lacking || torn || (!newer.isEmpty() && !replay.sameBoot);
+        boolean notesMayBeMissing = damaged || lacking || torn || (!newer.isEmpty() && !replay.sameMount);
         if (notesMayBeMissing && !(clean && newer.isEmpty())) {
             replay.logs.values().forEach(RememberedLog::machineFailed);
         }
@@ -157,7 +159,11 @@ final class LogDirJournal {
                 replay,
                 generation,
                 notesMayBeMissing,
-                hasCheckpoint && !damaged && !newer.isEmpty() && !replay.sameBoot);
+                hasCheckpoint && !damaged && !newer.isEmpty() && !replay.sameMount);
+    }
+
+    private static JournalReplay newReplay(LogStorage storage, Path logDir) throws IOException {
+        return new JournalReplay(storage.bootId(), storage.mountId(logDir), directoryId(storage, logDir));
     }
 
     /// Reads only the headers of the checkpoint and the journals.
@@ -199,8 +205,7 @@ final class LogDirJournal {
         for (Path file : journalsIn(storage, logDir).descendingMap().values()) {
             storage.delete(file);
         }
-        return new LogDirJournal(
-                storage, logDir, new JournalReplay(storage.bootId(), directoryId(storage, logDir)), -1, false, false);
+        return new LogDirJournal(storage, logDir, newReplay(storage, logDir), -1, false, false);
     }
 
     /// Whether the machine failed while this program used the directory, or its notes are damaged:
@@ -616,5 +621,6 @@ final class LogDirJournal {
         out.writeLong(markerMs);
         out.writeUTF(directoryId);
         out.writeShort(FileFormat.LOG_JOURNAL.version());
+        out.writeUTF(mountId);
     }
 }

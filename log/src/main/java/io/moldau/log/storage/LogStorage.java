@@ -102,6 +102,12 @@ public interface LogStorage {
     /// are still there, forced or not; when it changes, only forced ones are sure to be.
     String bootId();
 
+    /// A word without spaces that names one mount of the directory's file system within a [boot][#bootId], empty if it
+    /// is unknown. A volume that was mounted again may have lost what was not fsynced, or may be a snapshot.
+    default String mountId(Path directory) throws IOException {
+        return "";
+    }
+
     long totalBytes(Path directory) throws IOException;
 
     long usableBytes(Path directory) throws IOException;

@@ -264,6 +264,11 @@ public final class NioLogStorage implements LogStorage {
     }
 
     @Override
+    public String mountId(Path directory) throws IOException {
+        return bootId.isEmpty() ? "" : LinuxMounts.idOf(directory);
+    }
+
+    @Override
     public long totalBytes(Path directory) throws IOException {
         // Not by Files.getFileStore, which reads the table of mounts each time.
         long total = directory.toFile().getTotalSpace();

@@ -105,6 +105,7 @@ public final class SimulatedStorage implements LogStorage {
     private final RandomGenerator random;
     private final Directory root = new Directory();
     private final Set<Path> locks = new HashSet<>();
+    private final Map<Path, Integer> mounts = new TreeMap<>();
     private int boots;
     private int lives;
     private long capacity = Long.MAX_VALUE;
@@ -135,6 +136,13 @@ public final class SimulatedStorage implements LogStorage {
         killProcess();
         boots++;
         revert(root, unforced);
+    }
+
+    /// The directory's volume is disconnected and mounted again, without a reboot.
+    public synchronized void reattach(Path directory, Unforced unforced) throws IOException {
+        killProcess();
+        mounts.merge(directory, 1, Integer::sum);
+        revert(directory(directory), unforced);
     }
 
     private void revert(Directory directory, Unforced unforced) {
@@ -463,6 +471,11 @@ public final class SimulatedStorage implements LogStorage {
     @Override
     public synchronized String bootId() {
         return "boot-" + boots;
+    }
+
+    @Override
+    public synchronized String mountId(Path directory) {
+        return "mount-" + mounts.getOrDefault(directory, 0);
     }
 
     @Override

@@ -26,15 +26,19 @@ final class CommitMark {
     private static final Path LINUX_BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 
     private final SealedFile file;
+    /// Mixed into the stored machine run: a disconnected volume tears the log as a power loss does.
+    private final long mount;
     private @Nullable Mark written;
 
-    CommitMark(Path path, Uuid owner) {
+    /// @param mountId of the volume, empty if it is unknown
+    CommitMark(Path path, @Nullable Uuid owner, String mountId) {
         this.file = new SealedFile(path, owner);
+        this.mount = mountId.hashCode();
     }
 
     /// To look at the mark of any voter.
     CommitMark(Path path) {
-        this.file = new SealedFile(path, null);
+        this(path, null, "");
     }
 
     /// What stands for the machine's run now.
@@ -54,7 +58,7 @@ final class CommitMark {
         ByteBuffer content = file.read();
         return content == null
                 ? null
-                : new Mark(content.getInt(), content.getLong(), content.getLong(), content.getLong());
+                : new Mark(content.getInt(), content.getLong(), content.getLong(), content.getLong() ^ mount);
     }
 
     /// Stores the mark durably unless it is stored already.
@@ -66,7 +70,7 @@ final class CommitMark {
                 .putInt(mark.term())
                 .putLong(mark.index())
                 .putLong(mark.end())
-                .putLong(mark.machineRun())
+                .putLong(mark.machineRun() ^ mount)
                 .array());
         written = mark;
     }

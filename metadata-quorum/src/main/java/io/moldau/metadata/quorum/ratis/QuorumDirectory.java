@@ -44,6 +44,7 @@ public final class QuorumDirectory {
     private boolean opened;
     private volatile boolean voter;
     private volatile boolean fixedKey;
+    private volatile String mountId = "";
 
     /// The level whose formats may be written here. It is stored as the version of `quorum.properties`, which
     /// every release checks. Written under this object's lock.
@@ -114,6 +115,11 @@ public final class QuorumDirectory {
                     + " away to start as a voter that lost its disk and copies the log from the leader");
         }
         return directory;
+    }
+
+    /// Names the current mount of the volume, before the log is opened.
+    public void mountedAs(String mountId) {
+        this.mountId = mountId;
     }
 
     /// Without the file nobody knows whose log it is, and a new identity would begin other metadata.
@@ -339,7 +345,7 @@ public final class QuorumDirectory {
     }
 
     CommitMark commitMark() {
-        return new CommitMark(path.resolve("commit.mark"), directoryId);
+        return new CommitMark(path.resolve("commit.mark"), directoryId, mountId);
     }
 
     VoteMark voteMark() {

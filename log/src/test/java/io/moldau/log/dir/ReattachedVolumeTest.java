@@ -1,0 +1,57 @@
+package io.moldau.log.dir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.common.TopicIdPartition;
+import io.moldau.common.TopicPartition;
+import io.moldau.common.Uuid;
+import io.moldau.log.LogConfig;
+import io.moldau.log.LogMetrics;
+import io.moldau.log.append.AppendOrigin;
+import io.moldau.log.storage.SimulatedStorage;
+import io.moldau.testing.MockTime;
+import io.moldau.wire.record.BatchBuilder;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/// A volume that is disconnected loses what a power loss would, although the machine keeps running.
+class ReattachedVolumeTest {
+
+    private static final Path DATA = Path.of("/data");
+    private static final TopicIdPartition PARTITION = new TopicIdPartition(new Uuid(1, 2), new TopicPartition("t", 0));
+
+    private final MockTime time = new MockTime();
+    private final SimulatedStorage storage = new SimulatedStorage(time, new Random(3));
+
+    @Test
+    void aLogOpensWithItsFsyncedRecordsAndTakesMore() throws IOException {
+        LogDirs dirs = open();
+        append(dirs);
+        dirs.flushAll();
+        append(dirs);
+        dirs.checkpoint();
+
+        storage.reattach(DATA, SimulatedStorage.Unforced.LOST);
+
+        try (LogDirs next = open()) {
+            append(next);
+            assertThat(next.getOrCreate(PARTITION, LogConfig.DEFAULTS).logEndOffset())
+                    .isEqualTo(2);
+        }
+    }
+
+    private LogDirs open() throws IOException {
+        return LogDirs.open(List.of(DATA), storage, time, LogDirsConfig.defaults(new Random(1)), LogMetrics.NONE);
+    }
+
+    private void append(LogDirs dirs) {
+        var batch = new BatchBuilder()
+                .append(time.milliseconds(), null, new byte[10])
+                .build();
+        dirs.getOrCreate(PARTITION, LogConfig.DEFAULTS)
+                .appendAsLeader(batch, 1, AppendOrigin.CLIENT, time.milliseconds());
+    }
+}
