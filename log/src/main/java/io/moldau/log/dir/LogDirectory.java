@@ -200,7 +200,8 @@ final class LogDirectory implements LogJournal {
             }
             long recoveryPoint = recoveryPoints.getOrDefault(partition, 0L);
             var opening = new OpeningState(
-                    clean,
+                    // A stop writes the marker before its checkpoint. Without that, nothing says where the log ends.
+                    clean && !journal.onlyLastNotesMissing(),
                     recoveryPoint,
                     0,
                     Math.max(logStarts.getOrDefault(partition, 0L), journal.notedLogStart(partition)),
