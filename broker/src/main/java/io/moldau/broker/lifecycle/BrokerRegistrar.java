@@ -254,17 +254,23 @@ public final class BrokerRegistrar implements MetadataPublisher {
                 .whenCompleteAsync((response, failure) -> carryOut(onRegistration(response, failure)), executor);
     }
 
-    /// The broker has no metadata yet, so only a refusal shows that the cluster's level is too low for that field.
+    /// Sends the best form of the directories' evidence that the controller accepts, which only a refusal shows.
     private CompletableFuture<RegisterBrokerResponse> send(RegisterBrokerRequest request) {
-        CompletableFuture<RegisterBrokerResponse> sent = controller.register(request);
-        if (!request.hasLatestRun()) {
-            return sent;
+        if (request.getLogDirEvidenceCount() > 0) {
+            return sendOrElse(
+                    request.toBuilder().clearLatestRun().build(),
+                    request.toBuilder().clearLogDirEvidence().build());
         }
+        return request.hasLatestRun()
+                ? sendOrElse(request, request.toBuilder().clearLatestRun().build())
+                : controller.register(request);
+    }
+
+    private CompletableFuture<RegisterBrokerResponse> sendOrElse(
+            RegisterBrokerRequest request, RegisterBrokerRequest olderForm) {
+        CompletableFuture<RegisterBrokerResponse> sent = controller.register(request);
         return sent.handle((response, failure) -> error(response, failure) == Errors.UNSUPPORTED_VERSION)
-                .thenCompose(refused -> refused
-                        ? controller.register(
-                                request.toBuilder().clearLatestRun().build())
-                        : sent);
+                .thenCompose(refused -> refused ? send(olderForm) : sent);
     }
 
     private static Errors error(@Nullable RegisterBrokerResponse response, @Nullable Throwable failure) {

@@ -2,6 +2,7 @@ package io.moldau.broker.lifecycle;
 
 import io.moldau.common.TopicIdPartition;
 import io.moldau.common.Uuid;
+import io.moldau.log.dir.DirectoryRun;
 import io.moldau.log.dir.LatestDirectories;
 import io.moldau.log.dir.LogDirs;
 import io.moldau.log.dir.RunMarks;
@@ -12,13 +13,16 @@ import io.moldau.metadata.image.loader.LoaderManifest;
 import io.moldau.metadata.image.publisher.MetadataPublisher;
 import io.moldau.metadata.message.BrokerHeartbeatRequest;
 import io.moldau.metadata.message.LatestRun;
+import io.moldau.metadata.message.LogDirEvidence;
 import io.moldau.metadata.message.RegisterBrokerRequest;
 import io.moldau.metadata.message.ReplicaId;
 import io.moldau.metadata.message.RunEvidence;
 import io.moldau.metadata.message.TopicReplicas;
 import io.moldau.metadata.record.MetadataRecords;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +43,8 @@ public final class DirectoryEvidence implements MetadataPublisher {
     private final Uuid incarnation;
     private final LogDirs logs;
     /// Released at the registration, which outdates it.
+    private volatile List<LogDirEvidence> directories;
+    /// The same in the form of level 6.
     private volatile @Nullable LatestRun latestRun;
 
     /// @param incarnation this process registers with
@@ -48,6 +54,7 @@ public final class DirectoryEvidence implements MetadataPublisher {
         this.brokerId = brokerId;
         this.incarnation = incarnation;
         this.logs = logs;
+        this.directories = describe(logs, directoryIds);
         this.latestRun =
                 logs.inventory().map(latest -> toMessage(latest, directoryIds)).orElse(null);
     }
@@ -56,6 +63,7 @@ public final class DirectoryEvidence implements MetadataPublisher {
         RunMarks.Previous previous = logs.runMarks().previous();
         registration
                 .setPreviousRun(toMessage(previous))
+                .addAllLogDirEvidence(directories)
                 .setMissingReplicasTruncated(logs.missingFolders().size() > MAX_MISSING);
         if (previous.wasInvalidated()) {
             registration.setAbandonedLeaderEpoch(logs.highestLeaderEpoch());
@@ -76,15 +84,45 @@ public final class DirectoryEvidence implements MetadataPublisher {
                 message.addLogDirs(MetadataRecords.id(id));
             }
         });
+        return message.addAllReplicas(
+                        byTopic(latest.replicas().stream().limit(MAX_LISTED).toList()))
+                .build();
+    }
+
+    private static List<LogDirEvidence> describe(LogDirs logs, Map<Path, Uuid> directoryIds) {
+        var described = new ArrayList<LogDirEvidence>();
+        int remaining = MAX_LISTED;
+        for (DirectoryRun run : logs.runMarks().directoryRuns()) {
+            List<TopicIdPartition> found = logs.withTrash()
+                    .filter(log -> log.logDir().equals(run.path()))
+                    .map(log -> new TopicIdPartition(log.topicId(), log.topicPartition()))
+                    .toList();
+            List<TopicIdPartition> listed = found.stream()
+                    .filter(id -> !id.topicId().equals(Uuid.ZERO))
+                    .limit(remaining)
+                    .toList();
+            remaining -= listed.size();
+            described.add(LogDirEvidence.newBuilder()
+                    .setLogDir(MetadataRecords.id(directoryIds.getOrDefault(run.path(), Uuid.ZERO)))
+                    .setCleanEpoch(run.cleanEpoch())
+                    .setRun(toMessage(run.previous()))
+                    .setHasWitness(run.hasWitness())
+                    .setFsyncInterval(run.fsyncInterval())
+                    .addAllReplicas(byTopic(listed))
+                    .setHasUnlisted(listed.size() < found.size())
+                    .build());
+        }
+        return described;
+    }
+
+    private static List<TopicReplicas> byTopic(List<TopicIdPartition> replicas) {
         var topics = new LinkedHashMap<Uuid, TopicReplicas.Builder>();
-        int listed = Math.min(latest.replicas().size(), MAX_LISTED);
-        for (TopicIdPartition id : latest.replicas().subList(0, listed)) {
+        for (TopicIdPartition id : replicas) {
             topics.computeIfAbsent(
                             id.topicId(), it -> TopicReplicas.newBuilder().setTopicId(MetadataRecords.id(it)))
                     .addPartitionIds(id.partition());
         }
-        topics.values().forEach(message::addReplicas);
-        return message.build();
+        return topics.values().stream().map(TopicReplicas.Builder::build).toList();
     }
 
     private static RunEvidence toMessage(RunMarks.Previous previous) {
@@ -117,6 +155,7 @@ public final class DirectoryEvidence implements MetadataPublisher {
         BrokerRegistration broker = newImage.cluster().broker(brokerId);
         if (broker != null && broker.incarnationId().equals(incarnation)) {
             logs.runMarks().registered(broker.epoch());
+            directories = List.of();
             latestRun = null;
         }
     }

@@ -13,6 +13,7 @@ import io.moldau.metadata.controller.NodeCall;
 import io.moldau.metadata.message.BrokerHeartbeatRequest;
 import io.moldau.metadata.message.BrokerHeartbeatResponse;
 import io.moldau.metadata.message.LatestRun;
+import io.moldau.metadata.message.LogDirEvidence;
 import io.moldau.metadata.message.RegisterBrokerRequest;
 import io.moldau.metadata.message.RegisterBrokerResponse;
 import io.moldau.metadata.record.FormatLevels;
@@ -28,6 +29,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// Requests to the controller are built from the logs, one of which can fail. That must not end the broker's session.
 @StagesFaults
@@ -38,6 +41,9 @@ class BrokerRegistrarTest {
     private final ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor();
     private final List<BrokerHeartbeatRequest> heartbeats = new CopyOnWriteArrayList<>();
 
+    private final List<MessageLite> accepted = new CopyOnWriteArrayList<>();
+    private volatile MoldauVersion supported = MoldauVersion.LEVEL_5;
+
     private final class AcceptingController implements NodeToController {
         @Override
         @SuppressWarnings("unchecked")
@@ -47,9 +53,10 @@ class BrokerRegistrarTest {
                 heartbeats.add(heartbeat);
                 return CompletableFuture.completedFuture((R) BrokerHeartbeatResponse.getDefaultInstance());
             }
-            if (FormatLevels.CURRENT.needed(request).isAtLeast(MoldauVersion.LEVEL_6)) {
-                return CompletableFuture.failedFuture(new ApiException(Errors.UNSUPPORTED_VERSION, "level 5"));
+            if (!supported.isAtLeast(FormatLevels.CURRENT.needed(request))) {
+                return CompletableFuture.failedFuture(new ApiException(Errors.UNSUPPORTED_VERSION, "too new"));
             }
+            accepted.add(request);
             return CompletableFuture.completedFuture((R) RegisterBrokerResponse.newBuilder()
                     .setBrokerEpoch(BROKER_EPOCH)
                     .build());
@@ -92,6 +99,22 @@ class BrokerRegistrarTest {
 
         Await.until("a heartbeat", () -> !heartbeats.isEmpty());
         assertThat(heartbeats.getFirst().getBrokerEpoch()).isEqualTo(BROKER_EPOCH);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"LEVEL_5", "LEVEL_6", "LEVEL_7"})
+    void aControllerGetsOnlyTheBestEvidenceThatItSupports(MoldauVersion level) {
+        supported = level;
+        registrar(() -> RegisterBrokerRequest.newBuilder()
+                        .setLatestRun(LatestRun.getDefaultInstance())
+                        .addLogDirEvidence(LogDirEvidence.getDefaultInstance())
+                        .build())
+                .start();
+
+        Await.until("a heartbeat", () -> !heartbeats.isEmpty());
+        var request = (RegisterBrokerRequest) accepted.getFirst();
+        assertThat(request.hasLatestRun()).isEqualTo(level == MoldauVersion.LEVEL_6);
+        assertThat(request.getLogDirEvidenceCount() > 0).isEqualTo(level == MoldauVersion.LEVEL_7);
     }
 
     @Test

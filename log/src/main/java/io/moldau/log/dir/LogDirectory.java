@@ -123,7 +123,7 @@ final class LogDirectory implements LogJournal {
                 return journal;
             });
             if (marker.isPresent()) {
-                storage.delete(markerFile);
+                LastStop.takeMarker(storage, path, marker.getAsLong());
                 storage.syncDirectory(path);
             }
             return new LogDirectory(

@@ -623,7 +623,8 @@ public final class LogDirs implements AutoCloseable {
                 .toList();
     }
 
-    private Stream<PartitionLog> withTrash() {
+    /// The [#logs] and those in the [#trash].
+    public Stream<PartitionLog> withTrash() {
         return Stream.concat(logs.values().stream(), trash.logs().stream());
     }
 

@@ -8,7 +8,6 @@ import io.moldau.common.disk.NewerFormatException;
 import io.moldau.log.recovery.CleanShutdownMarker;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -21,9 +20,11 @@ import org.slf4j.LoggerFactory;
 
 /// Lets the next process tell whether the log directories are exactly as this one leaves them, even if it is killed.
 ///
-/// Each directory has a [RunMark] and a witness file. Both are rewritten, without an fsync, in every maintenance round
-/// in which a log was written to. A copy that is put back has a witness with another [stamp][LogStorage#stamp]. A
-/// snapshot of the block device keeps the stamp, and has a lower write count than the controller has heard of.
+/// Each directory has a [RunMark] and a witness file. Both are rewritten in every maintenance round in which a log was
+/// written to. A copy that is put back has a witness with another [stamp][LogStorage#stamp]. A snapshot of the block
+/// device keeps the stamp, but is on another [mount][RunVolume] and has a lower write count than the controller knows.
+///
+/// No mark gets a count before every working directory has the one below it, except for a failure's step.
 ///
 /// A mark that cannot be written only makes the next start more cautious. Thread-safe.
 public final class RunMarks {
@@ -32,9 +33,9 @@ public final class RunMarks {
     static final String WITNESS = "moldau-run-witness";
 
     /// No registration has this broker epoch.
-    private static final long INVALIDATED = 0;
+    static final long INVALIDATED = 0;
 
-    private static final Previous UNMARKED = new Previous(-1, false, false, 0);
+    static final Previous UNMARKED = new Previous(-1, false, false, 0);
 
     private static final Logger LOG = LoggerFactory.getLogger(RunMarks.class);
 
@@ -43,7 +44,7 @@ public final class RunMarks {
     /// @param brokerEpoch the lowest of their marks, -1 if none has one
     /// @param sameBoot whether all have a mark that was written since the machine last started; if one is a copy,
     ///     those without a mark do not count
-    /// @param sameFiles whether all have the witness that was written with the mark
+    /// @param sameFiles whether all have the witness that was written with the mark, on the same mount
     /// @param writeCount the lowest of their marks
     public record Previous(long brokerEpoch, boolean sameBoot, boolean sameFiles, long writeCount) {
 
@@ -62,8 +63,8 @@ public final class RunMarks {
     }
 
     private final LogStorage storage;
-    private final List<Writer> writers;
-    private final Map<LogDirectory, Previous> byDirectory = new LinkedHashMap<>();
+    private final List<RunMarkWriter> writers;
+    private final Map<LogDirectory, DirectoryRun> byDirectory = new LinkedHashMap<>();
     private final Previous previous;
     private final ReentrantLock round = new ReentrantLock();
     private volatile long brokerEpoch = -1;
@@ -72,12 +73,15 @@ public final class RunMarks {
     /// @param directories opened, and so locked
     RunMarks(LogStorage storage, List<LogDirectory> directories) {
         this.storage = storage;
-        this.writers = directories.stream()
+        directories.stream()
                 .filter(LogDirectory::isOnline)
-                .map(Writer::new)
+                .forEach(it -> byDirectory.put(it, DirectoryRun.read(storage, it)));
+        this.writers = byDirectory.keySet().stream()
+                .map(it -> new RunMarkWriter(
+                        storage, it, () -> brokerEpoch, previousIn(it).writeCount()))
                 .toList();
-        writers.forEach(writer -> byDirectory.put(writer.directory, readPrevious(writer.directory.path())));
-        this.previous = weakest(byDirectory.values());
+        this.previous = weakest(
+                byDirectory.values().stream().map(DirectoryRun::previous).toList());
     }
 
     /// Makes the next start report the directory as replaced, so that no controller counts its replicas as complete.
@@ -85,6 +89,7 @@ public final class RunMarks {
     /// must not run.
     public static void invalidate(LogStorage storage, Path directory) throws IOException {
         storage.delete(directory.resolve(CleanShutdownMarker.FILE_NAME));
+        storage.delete(directory.resolve(LastStop.FILE_NAME));
         // The place of the write count keeps the epoch and the failures, which still order this node's directories.
         long order = failuresOutlived(storage, directory) * FAILURE_STEP
                 + Math.clamp(lastBrokerEpoch(storage, directory), 0, FAILURE_STEP - 1);
@@ -97,7 +102,12 @@ public final class RunMarks {
     }
 
     Previous previousIn(LogDirectory directory) {
-        return byDirectory.getOrDefault(directory, UNMARKED);
+        return byDirectory.get(directory) instanceof DirectoryRun run ? run.previous() : UNMARKED;
+    }
+
+    /// Of the directories that could be opened. Empty after `metadata accept`, as epochs repeat in another history.
+    public List<DirectoryRun> directoryRuns() {
+        return previous.wasInvalidated() ? List.of() : List.copyOf(byDirectory.values());
     }
 
     /// Rises while logs are written to, after the new value has reached every directory that works.
@@ -112,7 +122,7 @@ public final class RunMarks {
             round.lock();
             try {
                 brokerEpoch = epoch;
-                writeAll(true);
+                writeAll();
             } finally {
                 round.unlock();
             }
@@ -125,10 +135,10 @@ public final class RunMarks {
         try {
             boolean written = false;
             for (var writer : writers) {
-                written |= writer.directory.takeWritten();
+                written |= writer.directory().takeWritten();
             }
             if (brokerEpoch >= 0 && (written || writeCount < leastCount())) {
-                writeAll(false);
+                writeAll();
             }
         } finally {
             round.unlock();
@@ -140,7 +150,8 @@ public final class RunMarks {
     void advanceForStop() {
         if (comparesStops() && round.tryLock()) {
             try {
-                writeAll(false);
+                long next = nextCount();
+                writers.forEach(writer -> writer.writeLast(next));
             } finally {
                 round.unlock();
             }
@@ -166,101 +177,51 @@ public final class RunMarks {
     /// not wait for a write to the failed directories.
     public void recordFailures() {
         long least = leastCount();
-        if (brokerEpoch < 0 || writeCount >= least) {
-            return;
-        }
-        for (var writer : writers) {
-            if (writer.count < least) {
-                writer.write(least, false);
-            }
+        // A directory that lacks the step may have missed it by a kill. The count after it shows that none did.
+        if (brokerEpoch >= 0 && least > 0 && raiseTo(least)) {
+            raiseTo(least + 1);
         }
     }
 
+    private boolean raiseTo(long count) {
+        boolean everywhere = true;
+        for (var writer : writers) {
+            everywhere &= writer.count() >= count || writer.write(count);
+        }
+        return everywhere;
+    }
+
     private long leastCount() {
-        return writers.stream().filter(writer -> !writer.directory.isOnline()).count() * FAILURE_STEP;
+        return writers.stream().filter(writer -> !writer.directory().isOnline()).count() * FAILURE_STEP;
     }
 
     /// A disk that reported an error may have dropped writes, although the machine keeps running.
     void failed(Path directory) {
         try {
             storage.delete(directory.resolve(WITNESS));
+            storage.delete(directory.resolve(LastStop.FILE_NAME));
         } catch (IOException e) {
-            LOG.debug("Could not delete the run witness of a failed log directory path={}", directory, e);
+            LOG.warn(
+                    "Cannot delete the run witness of a failed log directory path={} cause={}",
+                    directory,
+                    e.toString());
         }
     }
 
-    private void writeAll(boolean sync) {
-        long next = Math.max(writeCount + 1, leastCount());
+    private long nextCount() {
+        recordFailures();
+        return Math.max(writeCount + 1, leastCount());
+    }
+
+    private void writeAll() {
+        long next = nextCount();
         boolean everywhere = true;
         for (var writer : writers) {
-            everywhere &= writer.write(next, sync);
+            everywhere &= writer.write(next);
         }
         if (everywhere) {
             writeCount = next;
         }
-    }
-
-    /// Writes the mark of one directory, under a lock of its own.
-    private final class Writer {
-        private final LogDirectory directory;
-        private volatile long count;
-
-        Writer(LogDirectory directory) {
-            this.directory = directory;
-        }
-
-        /// @return false if the directory is online and its mark was not written
-        boolean write(long least, boolean sync) {
-            try {
-                if (directory.isOnline()) {
-                    writeFiles(least, sync);
-                }
-                return true;
-            } catch (IOException e) {
-                LOG.debug("The run mark was not written path={}", directory.path(), e);
-                return false;
-            }
-        }
-
-        private synchronized void writeFiles(long least, boolean sync) throws IOException {
-            long next = Math.max(count, least);
-            boolean durable = sync || next / FAILURE_STEP > count / FAILURE_STEP;
-            Path witness = directory.path().resolve(WITNESS);
-            Path markFile = directory.path().resolve(MARK);
-            overwrite(
-                    witness, RunWitness.toBytes(next, storage.exists(markFile) ? storage.stamp(markFile) : ""), false);
-            if (!directory.isOnline()) {
-                // It failed meanwhile, and its witness may just have been created again.
-                storage.delete(witness);
-                return;
-            }
-            var mark = new RunMark(brokerEpoch, next, storage.bootId(), storage.stamp(witness));
-            overwrite(markFile, mark.toBytes(), durable);
-            if (durable) {
-                storage.syncDirectory(directory.path());
-            }
-            count = next;
-        }
-    }
-
-    private void overwrite(Path path, byte[] content, boolean sync) throws IOException {
-        try (var file = storage.open(path, LogStorage.Access.CREATE)) {
-            file.write(ByteBuffer.wrap(content), 0);
-            if (sync) {
-                file.truncate(content.length);
-                file.force();
-            }
-        }
-    }
-
-    private Previous readPrevious(Path directory) {
-        return read(storage, directory)
-                .map(mark -> new Previous(
-                        mark.brokerEpoch(),
-                        !storage.bootId().isEmpty() && mark.bootId().equals(storage.bootId()),
-                        hasWitness(directory, mark),
-                        mark.brokerEpoch() == INVALIDATED ? 0 : mark.writeCount()))
-                .orElse(UNMARKED);
     }
 
     /// A directory without a mark proves no boot, but must not hide that another one is a copy.
@@ -305,28 +266,13 @@ public final class RunMarks {
         FileFormat.RUN_MARK.checkReadable(file, version);
     }
 
-    private static Optional<RunMark> read(LogStorage storage, Path directory) {
+    static Optional<RunMark> read(LogStorage storage, Path directory) {
         Path file = directory.resolve(MARK);
         try {
             return storage.exists(file) ? RunMark.parse(storage.readAll(file)) : Optional.empty();
         } catch (IOException e) {
             LOG.warn("The run mark cannot be read file={}", file, e);
             return Optional.empty();
-        }
-    }
-
-    private boolean hasWitness(Path directory, RunMark mark) {
-        Path witness = directory.resolve(WITNESS);
-        try {
-            return storage.exists(witness)
-                    && (storage.stamp(witness).equals(mark.witnessStamp())
-                            || RunWitness.follows(
-                                    storage.readAll(witness),
-                                    mark.writeCount(),
-                                    storage.stamp(directory.resolve(MARK))));
-        } catch (IOException e) {
-            LOG.warn("The witness cannot be read file={}", witness, e);
-            return false;
         }
     }
 }

@@ -33,7 +33,11 @@ public final class CleanShutdownMarker {
 
     /// The epoch in the marker, -1 in one without or with a bad sector; nothing if there is no marker.
     public static OptionalLong read(LogStorage storage, Path logDir) throws IOException {
-        var path = logDir.resolve(FILE_NAME);
+        return readFile(storage, logDir.resolve(FILE_NAME));
+    }
+
+    /// [#read] for a marker that has been renamed.
+    public static OptionalLong readFile(LogStorage storage, Path path) throws IOException {
         if (!storage.exists(path)) {
             return OptionalLong.empty();
         }

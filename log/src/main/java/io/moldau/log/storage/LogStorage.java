@@ -68,6 +68,12 @@ public interface LogStorage {
         return Long.toString(lastModifiedMs(path));
     }
 
+    /// A word without spaces that a file keeps through writes and reboots, and that a copy does not share. Its last
+    /// parts are left out where they are unknown, so one id of a file may be a prefix of another.
+    default String fileId(Path path) throws IOException {
+        return "";
+    }
+
     /// Whether the byte can be read without waiting for a disk. Reads nothing.
     default boolean isCached(Path path, long position) throws IOException {
         return true;

@@ -137,6 +137,18 @@ public final class NioLogStorage implements LogStorage {
     }
 
     @Override
+    public String fileId(Path path) throws IOException {
+        if (!path.getFileSystem().supportedFileAttributeViews().contains("unix")) {
+            return "";
+        }
+        // Inode numbers are reused. Without creation times the JDK reports the last modification, which changes.
+        var parent = Files.readAttributes(LogStorage.parent(path), BasicFileAttributes.class);
+        boolean hasCreationTimes = !parent.creationTime().equals(parent.lastModifiedTime());
+        var attributes = Files.readAttributes(path, "unix:ino,creationTime");
+        return attributes.get("ino") + "/" + (hasCreationTimes ? attributes.get("creationTime") : "");
+    }
+
+    @Override
     public long lastModifiedMs(Path path) throws IOException {
         return Files.getLastModifiedTime(path).toMillis();
     }

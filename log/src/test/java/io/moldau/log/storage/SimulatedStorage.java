@@ -74,6 +74,7 @@ public final class SimulatedStorage implements LogStorage {
         int size;
         byte[] durable = new byte[0];
         final List<Change> pending = new ArrayList<>();
+        long createdMs;
         long modifiedMs;
         long badByte = -1;
         int failingReads;
@@ -335,6 +336,7 @@ public final class SimulatedStorage implements LogStorage {
         if (node == null && access == Access.CREATE) {
             step();
             var created = new FileNode();
+            created.createdMs = time.milliseconds();
             created.modifiedMs = time.milliseconds();
             directory(parent(path)).put(name(path), created);
             node = created;
@@ -368,6 +370,11 @@ public final class SimulatedStorage implements LogStorage {
     @Override
     public synchronized long lastModifiedMs(Path path) throws IOException {
         return file(path).modifiedMs;
+    }
+
+    @Override
+    public synchronized String fileId(Path path) throws IOException {
+        return file(path).createdMs + "/";
     }
 
     @Override
@@ -715,6 +722,15 @@ public final class SimulatedStorage implements LogStorage {
         return copy;
     }
 
+    /// Rolls one directory back to a [#copy], as a snapshot of its block device would.
+    public synchronized void rollBack(Path path, SimulatedStorage snapshot) throws IOException {
+        Directory target = directory(path);
+        target.entries.clear();
+        target.durable.clear();
+        target.pending.clear();
+        copyInto(snapshot.directory(path), target);
+    }
+
     private static void copyInto(Directory from, Directory to) {
         from.entries.forEach((name, node) -> to.entries.put(
                 name,
@@ -728,6 +744,7 @@ public final class SimulatedStorage implements LogStorage {
                         var copied = new FileNode();
                         copied.become(Arrays.copyOf(file.bytes, file.size));
                         copied.durable = Arrays.copyOf(file.bytes, file.size);
+                        copied.createdMs = file.createdMs;
                         copied.modifiedMs = file.modifiedMs;
                         yield copied;
                     }

@@ -107,6 +107,10 @@ final class BrokerLiveness {
         closed = true;
     }
 
+    BrokerProcesses processes() {
+        return processes;
+    }
+
     /// Fences the brokers whose session has ended.
     void tick(long now) {
         for (BrokerHeartbeats.Expired expired : heartbeats.expired(now)) {
@@ -158,6 +162,12 @@ final class BrokerLiveness {
                 } finally {
                     processes.takeRefusedClones().forEach(BrokerLiveness.this::cloneRefused);
                 }
+            }
+
+            /// The later fields are evidence that protects data, and no other node reads them.
+            @Override
+            public boolean needsFinalizedLevel() {
+                return false;
             }
 
             @Override

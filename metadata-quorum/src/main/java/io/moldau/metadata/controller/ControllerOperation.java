@@ -23,4 +23,9 @@ interface ControllerOperation<Q, R> {
     default R applied(Q request, R response, long index) {
         return response;
     }
+
+    /// Whether a request is refused if it has a field above the cluster's level. The records are always checked.
+    default boolean needsFinalizedLevel() {
+        return true;
+    }
 }

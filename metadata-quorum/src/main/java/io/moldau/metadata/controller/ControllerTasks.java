@@ -4,6 +4,7 @@ import io.moldau.common.time.Time;
 import io.moldau.metadata.controller.op.BalanceLeaders;
 import io.moldau.metadata.controller.op.LeaveFullDirectories;
 import io.moldau.metadata.controller.op.PermitStop;
+import io.moldau.metadata.controller.op.StoreWriteCounts;
 import io.moldau.metadata.controller.op.TrashPolicy;
 import io.moldau.metadata.controller.op.VacateBrokers;
 import io.moldau.metadata.record.MetadataRecords;
@@ -31,6 +32,7 @@ final class ControllerTasks {
                 balanceLeaders(parts),
                 expireDelegationTokens(parts),
                 purgeTrash(parts),
+                storeWriteCounts(parts.liveness().processes()),
                 noOp(parts, queue));
         this.dueNanos = new long[table.size()];
         this.queue = queue;
@@ -142,6 +144,16 @@ final class ControllerTasks {
                     }
                     return false;
                 });
+    }
+
+    private static ControllerTask<Boolean> storeWriteCounts(BrokerProcesses processes) {
+        return new ControllerTask<>(
+                "storeWriteCounts",
+                StoreWriteCounts.INTERVAL_MS,
+                StoreWriteCounts.INTERVAL_MS,
+                image -> !StoreWriteCounts.records(image, processes).isEmpty(),
+                image -> ControllerResult.of(StoreWriteCounts.records(image, processes), true),
+                _ -> false);
     }
 
     /// A no-op lets others measure their lag; alone there is nobody to measure it.

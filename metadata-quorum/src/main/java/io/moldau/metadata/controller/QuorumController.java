@@ -215,7 +215,7 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
                         found.name(),
                         context,
                         image -> {
-                            if (request instanceof MessageLite own) {
+                            if (request instanceof MessageLite own && operation.needsFinalizedLevel()) {
                                 FormatLevels.CURRENT.require(image.features().moldauVersion(), own);
                             }
                             return operation.plan(image, context, request);

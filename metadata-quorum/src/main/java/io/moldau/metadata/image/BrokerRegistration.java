@@ -34,7 +34,38 @@ public record BrokerRegistration(
         List<Uuid> cordonedLogDirs,
         List<Uuid> fullLogDirs,
         Map<String, VersionRange> features,
-        long partitionMemoryBytes) {
+        long partitionMemoryBytes,
+        RunProgress progress) {
+
+    /// Of a broker that has written nothing yet.
+    public BrokerRegistration(
+            int id,
+            long epoch,
+            Uuid incarnationId,
+            List<Endpoint> listeners,
+            @Nullable String rack,
+            boolean fenced,
+            boolean inControlledShutdown,
+            List<Uuid> logDirs,
+            List<Uuid> cordonedLogDirs,
+            List<Uuid> fullLogDirs,
+            Map<String, VersionRange> features,
+            long partitionMemoryBytes) {
+        this(
+                id,
+                epoch,
+                incarnationId,
+                listeners,
+                rack,
+                fenced,
+                inControlledShutdown,
+                logDirs,
+                cordonedLogDirs,
+                fullLogDirs,
+                features,
+                partitionMemoryBytes,
+                RunProgress.startOf(epoch));
+    }
 
     /// Of a broker that has not said how much memory it has.
     public BrokerRegistration(
@@ -77,7 +108,10 @@ public record BrokerRegistration(
                 MetadataRecords.uuids(record.getCordonedLogDirsList()),
                 MetadataRecords.uuids(record.getFullLogDirsList()),
                 features(record.getFeaturesList()),
-                record.getPartitionMemoryBytes());
+                record.getPartitionMemoryBytes(),
+                record.hasProgress()
+                        ? RunProgress.from(record.getProgress())
+                        : RunProgress.startOf(record.getBrokerEpoch()));
     }
 
     public static Map<String, VersionRange> features(List<FeatureRange> ranges) {
@@ -99,6 +133,7 @@ public record BrokerRegistration(
     }
 
     BrokerRegistration merge(BrokerRegistrationChangeRecord change) {
+        boolean mayHaveWritten = change.hasWriteCount() || (change.hasFenced() && !change.getFenced());
         return new BrokerRegistration(
                 id,
                 epoch,
@@ -113,7 +148,8 @@ public record BrokerRegistration(
                         : cordonedLogDirs,
                 change.getReplaceFullLogDirs() ? MetadataRecords.uuids(change.getFullLogDirsList()) : fullLogDirs,
                 features,
-                partitionMemoryBytes);
+                partitionMemoryBytes,
+                mayHaveWritten ? progress.advancedTo(epoch, change.getWriteCount()) : progress);
     }
 
     public RegisterBrokerRecord toRecord() {
@@ -131,6 +167,9 @@ public record BrokerRegistration(
         listeners.forEach(listener -> builder.addEndpoints(MetadataRecords.endpoint(listener)));
         if (rack != null) {
             builder.setRack(rack);
+        }
+        if (!progress.equals(RunProgress.startOf(epoch))) {
+            builder.setProgress(progress.toRecord());
         }
         return builder.build();
     }

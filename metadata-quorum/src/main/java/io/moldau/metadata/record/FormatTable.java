@@ -5,6 +5,7 @@ import static io.moldau.common.MoldauVersion.LEVEL_2;
 import static io.moldau.common.MoldauVersion.LEVEL_3;
 import static io.moldau.common.MoldauVersion.LEVEL_4;
 import static io.moldau.common.MoldauVersion.LEVEL_6;
+import static io.moldau.common.MoldauVersion.LEVEL_7;
 
 import io.moldau.common.MoldauVersion;
 import java.util.List;
@@ -303,7 +304,13 @@ final class FormatTable {
             // Level 6: the evidence of single log directories
             row(LEVEL_6, "RegisterBrokerRequest", "latest_run"),
             row(LEVEL_6, "LatestRun", "log_dirs previous_broker_epoch run replicas others_are_empty"),
-            row(LEVEL_6, "TopicReplicas", "topic_id partition_ids"));
+            row(LEVEL_6, "TopicReplicas", "topic_id partition_ids"),
+            // Level 7: the evidence of every log directory, and what it is compared with
+            row(LEVEL_7, "RegisterBrokerRequest", "log_dir_evidence"),
+            row(LEVEL_7, "LogDirEvidence", "log_dir clean_epoch run has_witness fsync_interval replicas has_unlisted"),
+            row(LEVEL_7, "RegisterBrokerRecord", "progress"),
+            row(LEVEL_7, "RunProgressRecord", "broker_epoch write_count"),
+            row(LEVEL_7, "BrokerRegistrationChangeRecord", "write_count"));
 
     private FormatTable() {}
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.FaultHandler;
+import io.moldau.common.MoldauVersion;
 import io.moldau.common.Uuid;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.common.hazard.Hazards;
@@ -13,6 +14,7 @@ import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.message.AlterPartitionRequest;
 import io.moldau.metadata.message.BrokerHeartbeatRequest;
 import io.moldau.metadata.message.BrokerHeartbeatResponse;
+import io.moldau.metadata.message.LogDirEvidence;
 import io.moldau.metadata.message.RegisterBrokerResponse;
 import io.moldau.metadata.message.RunEvidence;
 import io.moldau.metadata.quorum.SimulatedQuorum;
@@ -173,6 +175,22 @@ class QuorumControllerSimulationTest {
         cluster.settle();
         assertThat(last.join().topics().getFirst().errorCode()).isZero();
         assertThat(cluster.faults.faults()).isEmpty();
+    }
+
+    @Test
+    void theEvidenceOfDirectoriesIsAcceptedBelowItsLevel() {
+        var cluster = new Cluster(1);
+        cluster.electAndSettle(0);
+        assertThat(cluster.group.member(0).applied().image().features().moldauVersion())
+                .isLessThan(MoldauVersion.LEVEL_7);
+
+        for (int start = 1; start <= 2; start++) {
+            var request = TestImages.registration(1, new Uuid(9, start)).toBuilder()
+                    .addLogDirEvidence(LogDirEvidence.getDefaultInstance());
+            var registered = cluster.controllers.getFirst().registerBroker(cluster.context(), request.build());
+            cluster.settle();
+            assertThat(registered.join().getBrokerEpoch()).isEqualTo(start);
+        }
     }
 
     private static Errors failure(CompletableFuture<?> future) {

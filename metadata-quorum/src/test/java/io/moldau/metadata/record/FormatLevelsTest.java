@@ -63,7 +63,9 @@ class FormatLevelsTest {
             MoldauVersion.LEVEL_5,
             0L,
             MoldauVersion.LEVEL_6,
-            11L);
+            11L,
+            MoldauVersion.LEVEL_7,
+            17L);
 
     @Test
     void everyMessageFieldAndEnumValueHasALevel() throws IOException {

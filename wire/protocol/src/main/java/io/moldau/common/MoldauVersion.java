@@ -26,7 +26,10 @@ public enum MoldauVersion {
     LEVEL_5,
 
     /// A registration has separate evidence for the log directories that were used last.
-    LEVEL_6;
+    LEVEL_6,
+
+    /// A registration has the evidence of each log directory, and the metadata how far each broker has written.
+    LEVEL_7;
 
     /// The name of the feature.
     public static final String FEATURE = "moldau.version";
@@ -35,7 +38,7 @@ public enum MoldauVersion {
     public static final MoldauVersion OLDEST = LEVEL_0;
 
     /// The highest level that this release can read and write.
-    public static final MoldauVersion LATEST = LEVEL_6;
+    public static final MoldauVersion LATEST = LEVEL_7;
 
     /// Empty if this release does not know the level.
     public static Optional<MoldauVersion> of(int level) {

@@ -6,6 +6,7 @@ import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.message.LatestRun;
 import io.moldau.metadata.message.RegisterBrokerRequest;
 import io.moldau.metadata.message.RunEvidence;
+import io.moldau.metadata.message.TopicReplicas;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.record.MetadataRecords;
 import java.util.HashSet;
@@ -21,15 +22,17 @@ import org.jspecify.annotations.Nullable;
 /// @param directories the log directories it registers with
 /// @param hasAllDirectories whether none of the previous registration's is missing
 /// @param missing partitions whose folder is gone from a directory that is still there
-/// @param latest null below level 6 and after `metadata accept`; `end` then holds for all directories
+/// @param latest from a broker whose highest level is 6
+/// @param ends from a later broker. With neither, as after `metadata accept`, `end` holds for all directories
 record PreviousRun(
         End end,
         List<Uuid> directories,
         boolean hasAllDirectories,
         Set<Replica> missing,
-        @Nullable Latest latest) {
+        @Nullable Latest latest,
+        @Nullable DirectoryEnds ends) {
 
-    /// How the previous process ended.
+    /// How the previous process ended, from the best to the worst.
     enum End {
         /// It fsynced and closed every log.
         CLEAN,
@@ -39,11 +42,23 @@ record PreviousRun(
         MACHINE_FAILED,
         /// The same, reported by a broker of an older release, which cannot tell a kill from a power loss.
         UNKNOWN,
+        /// The directory records no run, so not even what was fsynced is known to be there.
+        UNMARKED,
         /// The directories are not the ones it left: they are new, or an older copy.
-        REPLACED
+        REPLACED;
+
+        End worse(End other) {
+            return compareTo(other) >= 0 ? this : other;
+        }
     }
 
-    record Replica(Uuid topicId, int partition) {}
+    record Replica(Uuid topicId, int partition) {
+        static Stream<Replica> allOf(List<TopicReplicas> topics) {
+            return topics.stream()
+                    .flatMap(topic -> topic.getPartitionIdsList().stream()
+                            .map(id -> new Replica(MetadataRecords.uuid(topic.getTopicId()), id)));
+        }
+    }
 
     /// What the previous process can have left outside the directories with the latest evidence.
     enum Others {
@@ -79,7 +94,10 @@ record PreviousRun(
                 hasAll,
                 toSet(request.getMissingReplicasList().stream()
                         .map(it -> new Replica(MetadataRecords.uuid(it.getTopicId()), it.getPartitionId()))),
-                latest);
+                latest,
+                existing != null && request.getLogDirEvidenceCount() > 0 && !request.getMissingReplicasTruncated()
+                        ? new DirectoryEnds(existing, request, heardWriteCount)
+                        : null);
     }
 
     /// Whether the weakest directory may be older than the latest. Release 7579ab85 reports only a count's failures.
@@ -111,9 +129,7 @@ record PreviousRun(
         return new Latest(
                 end(existing, latest.getPreviousBrokerEpoch(), latest.getRun(), heardWriteCount),
                 directories,
-                toSet(latest.getReplicasList().stream()
-                        .flatMap(topic -> topic.getPartitionIdsList().stream()
-                                .map(id -> new Replica(MetadataRecords.uuid(topic.getTopicId()), id)))),
+                toSet(Replica.allOf(latest.getReplicasList())),
                 others);
     }
 
@@ -155,6 +171,9 @@ record PreviousRun(
 
     /// The same with the evidence that applies to one replica of the broker.
     PreviousRun forReplica(int brokerId, Uuid topicId, int partitionId, PartitionRegistration partition) {
+        if (ends != null) {
+            return withEnd(ends.of(new Replica(topicId, partitionId), partition.directory(brokerId)));
+        }
         if (latest == null) {
             return this;
         }
@@ -170,7 +189,7 @@ record PreviousRun(
     }
 
     private PreviousRun withEnd(End other) {
-        return new PreviousRun(other, directories, hasAllDirectories, missing, null);
+        return new PreviousRun(other, directories, hasAllDirectories, missing, null, null);
     }
 
     /// Whether the files of the broker's replica are gone, or older than what the previous process left.
@@ -189,6 +208,6 @@ record PreviousRun(
     ///
     /// @param flushed whether records were acknowledged only after an fsync
     boolean keptRecords(boolean flushed) {
-        return end == End.CLEAN || end == End.KILLED || (flushed && !directories.isEmpty());
+        return end == End.CLEAN || end == End.KILLED || (flushed && end != End.UNMARKED && !directories.isEmpty());
     }
 }

@@ -3,6 +3,7 @@ package io.moldau.metadata.controller.op;
 import io.moldau.common.ApiException;
 import io.moldau.common.Endpoint;
 import io.moldau.common.Errors;
+import io.moldau.common.MoldauVersion;
 import io.moldau.common.Uuid;
 import io.moldau.metadata.controller.BrokerProcesses;
 import io.moldau.metadata.controller.BrokerProcesses.Liveness;
@@ -11,6 +12,7 @@ import io.moldau.metadata.controller.ControllerSettings;
 import io.moldau.metadata.controller.NodeCall;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.RunProgress;
 import io.moldau.metadata.message.RegisterBrokerRequest;
 import io.moldau.metadata.message.RegisterBrokerResponse;
 import io.moldau.metadata.record.FeatureRange;
@@ -59,6 +61,7 @@ public final class RegisterBroker {
         long epoch = sameProcess && existing != null
                 ? existing.epoch()
                 : image.cluster().lastBrokerEpoch() + 1;
+        RunProgress progress = sameProcess && existing != null ? existing.progress() : RunProgress.startOf(epoch);
         if (!sameProcess) {
             PreviousRun previous = PreviousRun.of(
                     existing, request, existing == null ? 0 : processes.writeCount(brokerId, existing.epoch()));
@@ -70,6 +73,10 @@ public final class RegisterBroker {
             }
             // Also without a registration: a broker that was unregistered may still be an eligible leader somewhere.
             records.addAll(LeaderUpdates.brokerRestarted(image, brokerId, previous, settings));
+            if (previous.ends() instanceof DirectoryEnds ends
+                    && image.features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_7)) {
+                progress = ends.required();
+            }
         }
         var record = RegisterBrokerRecord.newBuilder()
                 .setBrokerId(brokerId)
@@ -82,6 +89,9 @@ public final class RegisterBroker {
                 .setPartitionMemoryBytes(request.getPartitionMemoryBytes())
                 .addAllLogDirs(request.getLogDirsList())
                 .addAllCordonedLogDirs(request.getCordonedLogDirsList());
+        if (!progress.equals(RunProgress.startOf(epoch))) {
+            record.setProgress(progress.toRecord());
+        }
         if (request.hasRack()) {
             record.setRack(request.getRack());
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.ops.chaos.cluster.ClusterPlan;
 import io.moldau.ops.chaos.cluster.NodeHandle;
 import io.moldau.ops.chaos.cluster.Subject;
+import io.moldau.ops.space.SmallVolume;
 import io.moldau.testing.Await;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
@@ -54,6 +55,40 @@ class LostReplicasIT {
 
             drill.assertKept(TOPIC);
             assertThat(drill.segment(3, TOPIC)).hasSameBinaryContentAs(drill.segment(1, TOPIC));
+        }
+    }
+
+    /// The controller restarts too, so only the mount shows that the volume is a snapshot. Needs a loop device.
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @RunsIn(Part.SAFETY)
+    void aKilledBrokerLeadsAloneUnlessItsVolumeIsASnapshot(boolean restored) throws Exception {
+        SmallVolume.assumePossible(folder);
+        var plan = ClusterPlan.of(Subject.MOLDAU, folder)
+                .controllers(9)
+                .brokers(1, 2)
+                .with("min.insync.replicas", "1");
+        try (var drill = Drill.prepare(plan);
+                var volume = SmallVolume.mountExt4(drill.node(1).plan().data(), 512)) {
+            drill.launch(9, 1, 2);
+            drill.awaitReady(9, 1, 2);
+            volume.snapshot(folder.resolve("snapshot"));
+            drill.write(TOPIC, 1, 2);
+            drill.node(2).stop();
+            drill.kill(1, 9);
+            if (restored) {
+                volume.restore(folder.resolve("snapshot"));
+            }
+
+            drill.launch(9, 1);
+            drill.awaitReady(9, 1);
+
+            if (restored) {
+                drill.awaitHazard(1, "no_complete_replica");
+                drill.launch(2);
+                drill.awaitInSync(TOPIC, 2);
+            }
+            drill.assertKept(TOPIC);
         }
     }
 

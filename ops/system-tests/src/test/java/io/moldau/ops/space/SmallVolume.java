@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -15,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 /// root or a `sudo` that asks nothing. Owned by one thread.
 ///
 /// In memory; `-Dmoldau.volume=ext4` makes it a file system in a file, which takes a loop device.
-final class SmallVolume implements AutoCloseable {
+public final class SmallVolume implements AutoCloseable {
 
     private static final boolean EXT4 = System.getProperty("moldau.volume", "").equals("ext4");
     private static final int PIECE = 64 << 10;
@@ -30,7 +31,7 @@ final class SmallVolume implements AutoCloseable {
     }
 
     /// Skips a test where nothing can be mounted. CI can, so there it fails instead.
-    static void assumePossible(Path folder) throws IOException, InterruptedException {
+    public static void assumePossible(Path folder) throws IOException, InterruptedException {
         if ("true".equals(System.getenv("CI"))) {
             return;
         }
@@ -47,19 +48,47 @@ final class SmallVolume implements AutoCloseable {
 
     /// Mounts an empty one there.
     static SmallVolume mount(Path at, int mebibytes) throws IOException, InterruptedException {
-        Files.createDirectories(at);
         if (EXT4) {
-            var image = at.resolveSibling(at.getFileName() + ".img");
-            try (var file = new RandomAccessFile(image.toFile(), "rw")) {
-                file.setLength((long) mebibytes << 20);
-            }
-            must(List.of("mkfs.ext4", "-q", "-F", "-m", "0", image.toString()));
-            must(List.of("mount", "-o", "loop", image.toString(), at.toString()));
-            must(List.of("chmod", "1777", at.toString()));
-        } else {
-            must(mountInMemory(at, mebibytes));
+            return mountExt4(at, mebibytes);
         }
+        must(mountInMemory(Files.createDirectories(at), mebibytes));
         return new SmallVolume(at);
+    }
+
+    public static SmallVolume mountExt4(Path at, int mebibytes) throws IOException, InterruptedException {
+        var volume = new SmallVolume(Files.createDirectories(at));
+        try (var file = new RandomAccessFile(volume.image().toFile(), "rw")) {
+            file.setLength((long) mebibytes << 20);
+        }
+        must(List.of("mkfs.ext4", "-q", "-F", "-m", "0", volume.image().toString()));
+        volume.mountImage();
+        must(List.of("chmod", "1777", at.toString()));
+        return volume;
+    }
+
+    private Path image() {
+        return path.resolveSibling(path.getFileName() + ".img");
+    }
+
+    private void mountImage() throws IOException, InterruptedException {
+        must(List.of("mount", "-o", "loop", image().toString(), path.toString()));
+    }
+
+    /// Copies the blocks of an ext4 volume, with all that has been written to it.
+    public void snapshot(Path to) throws IOException, InterruptedException {
+        must(List.of("fsfreeze", "--freeze", path.toString()));
+        try {
+            Files.copy(image(), to);
+        } finally {
+            must(List.of("fsfreeze", "--unfreeze", path.toString()));
+        }
+    }
+
+    /// Mounts the snapshot in the volume's place.
+    public void restore(Path snapshot) throws IOException, InterruptedException {
+        must(List.of("umount", path.toString()));
+        Files.copy(snapshot, image(), StandardCopyOption.REPLACE_EXISTING);
+        mountImage();
     }
 
     private static List<String> mountInMemory(Path at, int mebibytes) {

@@ -44,7 +44,9 @@ class OldDirectoriesIT {
             "level-5",
             5,
             "level-6",
-            6));
+            6,
+            "level-7",
+            7));
 
     @TempDir
     private Path folder;
