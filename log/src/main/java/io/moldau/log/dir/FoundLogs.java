@@ -40,7 +40,8 @@ final class FoundLogs {
     private final Set<PartitionLog> displaced = new LinkedHashSet<>();
 
     /// @param logs receives the logs
-    /// @param missingFolders loses the entries that are no loss, and gains partitions whose two logs diverge
+    /// @param missingFolders loses the entries that are no loss, and gains partitions whose two logs diverge or
+    ///     whose only log is set aside
     FoundLogs(
             LogStorage storage,
             LogTrash.Owner directories,
@@ -78,6 +79,11 @@ final class FoundLogs {
             LOG.warn("Two topics have a log of one name partition={} other={}", log.topicPartition(), log.topicId());
             PartitionLog left = duplicates.hasFolder(log) ? trash.addDisplaced(log) : log;
             if (left != null) {
+                if (duplicates.hasFolder(left)
+                        && trash.get(left.topicId(), left.topicPartition().partition()) == null) {
+                    // An undelete starts an empty log here, which must not count as complete.
+                    missingFolders.add(idOf(left));
+                }
                 retire(left, !duplicates.hasFolder(left));
             }
         }

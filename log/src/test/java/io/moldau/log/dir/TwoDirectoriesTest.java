@@ -405,6 +405,36 @@ class TwoDirectoriesTest {
     }
 
     @Test
+    void aDeletedTopicThatAFullDiskKeepsOutOfTheTrashIsReportedAsMissing() throws IOException {
+        var deleted = new TopicIdPartition(topicId, new TopicPartition("topic", 0));
+        runWithoutTheFirstDirectory();
+        topicId = new Uuid(3, 4);
+        append(0, SECOND);
+        dirs.close();
+
+        dirs = open(fullAfterOpening());
+
+        assertThat(dirs.strays().get(FIRST)).hasSize(1);
+        assertThat(dirs.missingFolders()).containsExactly(deleted);
+    }
+
+    /// The older log may be of a deleted topic, or of the same one. From the trash it would replace the newer log.
+    @Test
+    void anOutdatedLogDoesNotDisplaceOneWithoutATopicId() throws IOException {
+        var partition = new TopicIdPartition(topicId, new TopicPartition("topic", 0));
+        runWithoutTheFirstDirectory();
+        topicId = Uuid.ZERO;
+        append(0, SECOND);
+        append(0, SECOND);
+        dirs.close();
+
+        dirs = open();
+
+        assertThat(dirs.getOrCreate(partition, CONFIG).logEndOffset()).isEqualTo(2);
+        assertThat(dirs.strays().get(FIRST)).hasSize(1);
+    }
+
+    @Test
     void anOutdatedLogIsSetAsideOnAFullDisk() throws IOException {
         runWithoutTheFirstDirectory();
         append(0, SECOND);
