@@ -74,7 +74,7 @@ final class TimeLookup {
     @Nullable
     TimestampAndOffset firstAtOrBehind(long timestamp) throws IOException {
         for (int i = 0; i < segments.length; i++) {
-            if (isOfUse(i) && segments[i].peekMaxTimestamp() >= timestamp) {
+            if (isOfUse(i) && segments[i].maxTimestampForLookUp() >= timestamp) {
                 var found = firstAtOrBehind(i, timestamp);
                 if (found != null) {
                     return found;
@@ -95,14 +95,17 @@ final class TimeLookup {
         int newest = -1;
         for (int i = 0; i < segments.length; i++) {
             if (isOfUse(i)
-                    && segments[i].peekMaxTimestamp() > (newest < 0 ? -1 : segments[newest].peekMaxTimestamp())) {
+                    && segments[i].maxTimestampForLookUp()
+                            > (newest < 0 ? -1 : segments[newest].maxTimestampForLookUp())) {
                 newest = i;
             }
         }
         if (newest < 0) {
             return null;
         }
-        var found = firstAtOrBehind(newest, segments[newest].maxTimestamp());
+        // Loading may rebuild the indexes, and so correct the timestamp.
+        long loaded = segments[newest].maxTimestamp();
+        var found = firstAtOrBehind(newest, Math.max(loaded, segments[newest].maxTimestampForLookUp()));
         return found != null ? found : greatestByRecords();
     }
 
@@ -111,7 +114,7 @@ final class TimeLookup {
     private @Nullable TimestampAndOffset greatestByRecords() throws IOException {
         for (int i = segments.length - 1; i >= 0 && isOfUse(i); i--) {
             var segment = segments[i];
-            if (mayExceed(segment.peekMaxTimestamp(), segment.baseOffset())) {
+            if (mayExceed(segment.maxTimestampForLookUp(), segment.baseOffset())) {
                 walk(i, localLogStartOffset, header -> {
                     if (mayExceed(header.maxTimestamp(), header.baseOffset())) {
                         noteGreatest(segment, header);

@@ -83,6 +83,10 @@ public final class IndexCheck {
             wrong = "'" + segment.indexPath(offset != null ? SegmentFiles.OFFSET_INDEX : SegmentFiles.TIME_INDEX)
                     + "' refers to records past the end of its segment";
         }
+        if (wrong == null && whole && maxTimestamp > segment.maxTimestamp()) {
+            wrong = "'" + segment.indexPath(SegmentFiles.TIME_INDEX) + "' lacks the greatest timestamp of its segment, "
+                    + maxTimestamp;
+        }
         return wrong != null ? wrong : segment.missingOrChangedFile();
     }
 }

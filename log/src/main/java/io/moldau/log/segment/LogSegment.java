@@ -627,6 +627,11 @@ public final class LogSegment {
         return indexer.peekMaxTimestamp();
     }
 
+    /// [#peekMaxTimestamp] for a caller that skips the segment by it. Checks once whether the time index lost its end.
+    public long maxTimestampForLookUp() throws IOException {
+        return indexer.maxTimestampForLookUp();
+    }
+
     /// Whether the batches confirm [#peekMaxTimestamp]. May read the headers of the whole segment, once.
     public boolean confirmsMaxTimestamp() throws IOException {
         return indexer.confirmsMaxTimestamp();

@@ -25,6 +25,7 @@ final class SegmentIndexer {
     private static final int DEFAULT_INTERVAL = 4096;
     private static final int REBUILD_ABOVE = 1 << 20;
     private static final int STEP_BACK_BYTES = 32 << 10;
+    private static final int LOST_ENTRY_SEARCH_BYTES = 1 << 20;
     private static final long NOT_PEEKED = Long.MIN_VALUE;
 
     private final LogSegment segment;
@@ -50,6 +51,8 @@ final class SegmentIndexer {
     private volatile boolean unverifiedTime;
     // The size up to which no batch is known to be newer than the greatest timestamp.
     private volatile int confirmedBytes;
+    // A timestamp above the greatest that the time index knows, -1 if none was found.
+    private volatile long unindexedTimestamp;
     private volatile long expectedEnd = BaseOffsets.OPEN_END;
 
     /// @param fresh whether the segment is new, so that there is nothing to load
@@ -61,6 +64,7 @@ final class SegmentIndexer {
         this.nextOffset = baseOffset;
         this.indexesLoaded = fresh;
         this.confirmedBytes = fresh ? Integer.MAX_VALUE : 0;
+        this.unindexedTimestamp = fresh ? -1 : NOT_PEEKED;
     }
 
     void index(RecordBatch batch, int position, int indexIntervalBytes) {
@@ -383,6 +387,7 @@ final class SegmentIndexer {
     /// @param verify whether the time index may lack the last batches, and so cannot confirm their timestamps
     void restoreAppendState(int end, long endOffset, boolean verify, ByteBuffer scratch) throws IOException {
         confirmedBytes = 0;
+        unindexedTimestamp = NOT_PEEKED;
         maxTimestamp = indexes.times.lastKey();
         offsetOfMaxTimestamp = indexes.times.count() == 0 ? baseOffset : baseOffset + indexes.times.lastValue();
         firstBatchTimestamp = readFirstTimestamp(segment.headers(scratch), end);
@@ -447,6 +452,39 @@ final class SegmentIndexer {
         return peeked;
     }
 
+    long maxTimestampForLookUp() throws IOException {
+        // Read first, so that the indexed timestamp covers all appends up to it.
+        int size = segment.sizeInBytes();
+        long indexed = peekMaxTimestamp();
+        long unindexed = unindexedTimestamp;
+        if (unindexed == NOT_PEEKED) {
+            unindexed = findTimestampAbove(indexed, size);
+            unindexedTimestamp = unindexed;
+        }
+        return Math.max(indexed, unindexed);
+    }
+
+    /// The last entry of an intact index can be anywhere if timestamps are unordered, and a look-up must not read whole
+    /// segments for that. So the search ends early unless it finds a newer batch, and leaves the rest to the scrub.
+    private long findTimestampAbove(long indexed, int size) throws IOException {
+        long found = -1;
+        try {
+            var walk = walkFrom(entryBeforeLastTime(), size);
+            int start = walk.nextPosition();
+            while ((found >= 0 || walk.nextPosition() - start < LOST_ENTRY_SEARCH_BYTES) && walk.next()) {
+                if (walk.maxTimestamp() > Math.max(indexed, found)
+                        && FilePayload.isCrcValid(
+                                segment.file()::read, walk.position(), walk.nextPosition() - walk.position())) {
+                    found = walk.maxTimestamp();
+                }
+            }
+        } catch (DiskException e) {
+            // A bad sector says nothing against the index. A fetch or the scrub reports it.
+            e.throwUnlessReadError();
+        }
+        return found;
+    }
+
     /// A roll writes the entry for the last batches, and a power loss can take it although the records were flushed.
     private boolean hasNewerTail(long timestamp) throws IOException {
         try {
@@ -479,9 +517,7 @@ final class SegmentIndexer {
 
     private boolean isMaxTimestampRight(int size) throws IOException {
         try {
-            var last = indexes.times.peekLast();
-            return hasNoNewerBatch(
-                    peekMaxTimestamp(), last == null ? null : indexes.offsets.peekFloor(last.value()), size);
+            return hasNoNewerBatch(peekMaxTimestamp(), entryBeforeLastTime(), size);
         } catch (DiskException e) {
             e.throwUnlessReadError();
             return false;
@@ -492,16 +528,23 @@ final class SegmentIndexer {
     ///
     /// @param from an entry of the offset index, null for the first batch
     private boolean hasNoNewerBatch(long timestamp, SparseIndex.@Nullable Entry from, int size) throws IOException {
-        var walk = new HeaderWalk(segment, size, expectedEnd, ByteBuffer.allocate(LOOKUP_CHUNK));
-        if (from != null) {
-            walk.from(new LogSegment.IndexEntry(from.value(), baseOffset + from.key()));
-        }
+        var walk = walkFrom(from, size);
         while (walk.next()) {
             if (walk.maxTimestamp() > timestamp) {
                 return false;
             }
         }
         return walk.nextPosition() == size;
+    }
+
+    private SparseIndex.@Nullable Entry entryBeforeLastTime() throws IOException {
+        var last = indexes.times.peekLast();
+        return last == null ? null : indexes.offsets.peekFloor(last.value());
+    }
+
+    private HeaderWalk walkFrom(SparseIndex.@Nullable Entry entry, int size) throws IOException {
+        var walk = new HeaderWalk(segment, size, expectedEnd, ByteBuffer.allocate(LOOKUP_CHUNK));
+        return entry == null ? walk : walk.from(new LogSegment.IndexEntry(entry.value(), baseOffset + entry.key()));
     }
 
     boolean hasUnverifiedTime() {
@@ -519,7 +562,9 @@ final class SegmentIndexer {
             return baseOffset;
         }
         if (entry.timestamp() < timestamp) {
-            return entry.lastOffset();
+            // A flipped offset can pass a newer batch, but not the next offset entry, where that batch is indexed.
+            var indexed = indexes.entryAtOrBefore(entry.lastOffset());
+            return indexed == null ? baseOffset : indexed.lastOffset();
         }
         // With a flipped offset, the entry could name a later batch of the same timestamp.
         int from = indexes.positionAtOrBefore(entry.lastOffset()) - STEP_BACK_BYTES;

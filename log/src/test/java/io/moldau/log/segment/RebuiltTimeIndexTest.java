@@ -6,6 +6,8 @@ import io.moldau.log.LogConfig;
 import io.moldau.log.LogFixture;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.TimestampAndOffset;
+import io.moldau.log.scrub.LogScrub;
+import io.moldau.log.scrub.SoundRecords;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.MockTime;
 import io.moldau.testing.StagesFaults;
@@ -82,6 +84,73 @@ class RebuiltTimeIndexTest {
         assertThat(fixture.reopen().offsetForTimestamp(time.milliseconds() + 13, Long.MAX_VALUE))
                 .isNotNull()
                 .returns(13L, TimestampAndOffset::offset);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLookUpByTimeFindsRecordsAfterTheEndOfATruncatedIndex(boolean rolled) throws IOException {
+        for (int timestamp : new int[] {1, 2, 3, 50, 90, 1, 1}) {
+            append(timestamp);
+        }
+        if (rolled) {
+            fixture.log().roll();
+            append(70);
+        }
+        PartitionLog log = reopenWithOneTimeEntry();
+
+        assertThat(log.offsetForTimestamp(60, Long.MAX_VALUE)).isNotNull().returns(4L, TimestampAndOffset::offset);
+        assertThat(log.maxTimestamp()).isNotNull().returns(4L, TimestampAndOffset::offset);
+        log.truncateTo(4);
+        assertThat(log.maxTimestamp()).isNotNull().returns(3L, TimestampAndOffset::offset);
+    }
+
+    @Test
+    void theScrubRepairsAnIndexThatLostADistantEntry() throws IOException {
+        for (int i = 0; i < OLD_BATCHES + 3; i++) {
+            append(i == OLD_BATCHES ? 90 : 1);
+        }
+        fixture.log().roll();
+        append(70);
+        PartitionLog log = reopenWithOneTimeEntry();
+        log.open();
+        log.setHighWatermark(log.logEndOffset());
+
+        new LogScrub(_ -> true).scrub(log);
+        assertThat(log.damages()).hasSize(1);
+        fixture.dirs().scrubber().mendNext(SoundRecords.NONE, _ -> true);
+        new LogScrub(_ -> true).scrub(log);
+
+        assertThat(log.damages()).isEmpty();
+        assertThat(log.offsetForTimestamp(60, Long.MAX_VALUE))
+                .isNotNull()
+                .returns((long) OLD_BATCHES, TimestampAndOffset::offset);
+    }
+
+    private PartitionLog reopenWithOneTimeEntry() throws IOException {
+        Path index = SegmentFiles.path(fixture.log().directory(), 0, SegmentFiles.TIME_INDEX);
+        fixture.dirs().close();
+        disk.overwrite(index, Arrays.copyOf(disk.readAll(index), 12));
+        return fixture.reopen();
+    }
+
+    @Test
+    void anEntryThatNamesALaterBatchOfItsTimestampHidesNoRecord() throws IOException {
+        append(1);
+        for (int timestamp : new int[] {10, 20, 10, 30}) {
+            fixture.append(new BatchBuilder()
+                    .append(timestamp, new byte[1], new byte[1])
+                    .build());
+        }
+        Path index = SegmentFiles.path(fixture.log().directory(), 0, SegmentFiles.TIME_INDEX);
+        fixture.dirs().close();
+        byte[] entries = disk.readAll(index);
+        // The first entry's offset becomes 3 instead of 1.
+        entries[11] ^= 2;
+        disk.overwrite(index, entries);
+
+        assertThat(fixture.reopen().offsetForTimestamp(15, Long.MAX_VALUE))
+                .isNotNull()
+                .returns(2L, TimestampAndOffset::offset);
     }
 
     @Test
