@@ -36,15 +36,24 @@ public final class RecoveredDirectory {
         this.data = data;
     }
 
-    /// The directory in use and those that earlier recoveries have kept, as far as they have a Raft folder.
+    /// The directory in use and those that earlier recoveries have kept, unless they lack a Raft folder.
     public List<Path> logs() throws IOException {
         try (Stream<Path> entries = Files.list(data)) {
             return entries.filter(entry -> {
                         String name = String.valueOf(entry.getFileName());
-                        return (name.equals(NAME) || name.startsWith(KEPT)) && Files.isDirectory(entry.resolve("raft"));
+                        return (name.equals(NAME) || name.startsWith(KEPT)) && mayHaveLog(entry);
                     })
                     .sorted()
                     .toList();
+        }
+    }
+
+    private static boolean mayHaveLog(Path directory) {
+        try {
+            return StrictFiles.isDirectory(directory.resolve("raft"));
+        } catch (IOException _) {
+            // Its reader reports the error. To throw here would also hide the logs that can be read.
+            return true;
         }
     }
 
