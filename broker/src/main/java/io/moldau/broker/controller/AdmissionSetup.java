@@ -9,6 +9,7 @@ import io.moldau.metadata.quorum.admission.AdmissionSettings;
 import io.moldau.metadata.quorum.admission.AdoptedMetadata;
 import io.moldau.metadata.quorum.admission.PeerAddress;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -54,24 +55,38 @@ public final class AdmissionSetup {
                 evidence(config.logDirs()));
     }
 
-    /// Why the log directories show that a cluster has existed; empty if they do not.
-    private static String evidence(List<Path> logDirs) throws IOException {
+    /// Why the log directories show that a cluster has existed, or may have; empty if they do not.
+    private static String evidence(List<Path> logDirs) {
+        String doubt = "";
         for (Path logDir : logDirs) {
-            // One whose disk has failed is taken offline later; it must not stop the start here.
-            if (Files.isDirectory(logDir) && Files.isReadable(logDir) && holdsPartitions(logDir)) {
-                return "its log directory " + logDir + " holds partitions";
-            }
-            if (Files.exists(logDir.resolve(PositionFile.NAME))) {
-                return "its log directory " + logDir + " has seen the metadata of a cluster";
+            try {
+                if (!StrictFiles.isDirectory(logDir)) {
+                    continue;
+                }
+                if (holdsPartitions(logDir)) {
+                    return "its log directory " + logDir + " holds partitions";
+                }
+                if (StrictFiles.exists(logDir.resolve(PositionFile.NAME))) {
+                    return "its log directory " + logDir + " has seen the metadata of a cluster";
+                }
+            } catch (IOException | UncheckedIOException e) {
+                // It is taken offline later, and must not stop a controller that has its log.
+                doubt = "its log directory " + logDir + " cannot be read and may hold partitions (" + e.getMessage()
+                        + ")";
             }
         }
-        return "";
+        return doubt;
     }
 
     private static boolean holdsPartitions(Path logDir) throws IOException {
         try (Stream<Path> entries = Files.list(logDir)) {
-            return entries.anyMatch(entry ->
-                    PARTITION.matcher(String.valueOf(entry.getFileName())).matches() && Files.isDirectory(entry));
+            for (Path entry : entries.toList()) {
+                if (PARTITION.matcher(String.valueOf(entry.getFileName())).matches()
+                        && StrictFiles.isDirectory(entry)) {
+                    return true;
+                }
+            }
+            return false;
         }
     }
 }
