@@ -47,6 +47,28 @@ class QuorumDirectoryTest {
         assertThat(file).isSymbolicLink();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"current", "current/raft-meta", "../../vote.mark"})
+    void aFileWhoseStatFailsDoesNotResetTheVote(String name) throws IOException {
+        QuorumDirectory directory = open();
+        Path file = directory.groupDirectory().resolve(name).normalize();
+        Files.createDirectories(file.getParent());
+        Files.createSymbolicLink(file, file);
+        var files = new RaftFiles(
+                path,
+                directory.groupDirectory(),
+                directory.clusterId(),
+                directory.directoryId(),
+                directory.commitMark(),
+                directory.voteMark());
+
+        assertThatIOException()
+                .isThrownBy(files::check)
+                .withMessageContainingAll(file.toString(), "its disk must work");
+        assertThat(file).isSymbolicLink();
+        assertThat(Files.isRegularFile(path.resolve("vote.mark"))).isFalse();
+    }
+
     @Test
     void theStampIsAVersionThatOlderReleasesRefuseAndNeverGoesDown() throws IOException {
         Path file = path.resolve("quorum.properties");
