@@ -156,8 +156,12 @@ final class SegmentReplacement {
                     return false;
                 }
                 home.prepare(() -> {
-                    home.requireDescriptor();
                     home.beforeChange();
+                    for (var segment : old) {
+                        segment.holdIndexes();
+                    }
+                    // After the indexes, which may have taken the last one.
+                    home.requireDescriptor();
                     home.beforeReplacement();
                     before.run();
                 });
@@ -187,9 +191,6 @@ final class SegmentReplacement {
     }
 
     private void exchangeFiles(List<LogSegment> old, LogSegment cleaned) throws IOException {
-        for (var segment : old) {
-            segment.holdIndexes();
-        }
         cleaned.renameTo(SegmentFiles.SWAP);
         for (var segment : old) {
             segment.renameTo(SegmentFiles.DELETED);

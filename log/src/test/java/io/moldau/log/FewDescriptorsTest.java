@@ -28,9 +28,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Logs with fewer file descriptors than files, or none.
 class FewDescriptorsTest {
@@ -148,6 +151,31 @@ class FewDescriptorsTest {
         failsOnlyWithoutDescriptors(() -> log.truncateFullyAndStartAt(7));
 
         assertThat(log.logStartOffset()).isEqualTo(7);
+    }
+
+    /// The swap keeps two indexes of each old segment open, so it can take the last descriptor itself.
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4})
+    void aCompactionWithTooFewDescriptorsForTheOldIndexesFailsAlone(int free) throws IOException {
+        var time = new MockTime();
+        var left = new AtomicInteger(free);
+        var disk = refusing(new SimulatedStorage(time, new Random(1)), () -> scarce && left.getAndDecrement() <= 0);
+        var fixture = new LogFixture(disk, Path.of("/data"), time);
+        PartitionLog log = fixture.log();
+        for (int i = 0; i < 3; i++) {
+            log.roll();
+            fixture.append(fixture.batch(1));
+        }
+
+        try (var pinned = Objects.requireNonNull(log.pinSegments())) {
+            var empty = log.createCleaned(0);
+            failsOnlyWithoutDescriptors(() -> assertThat(
+                            log.replace(pinned, pinned.segments().subList(0, 2), empty))
+                    .isTrue());
+        }
+
+        assertThat(fixture.dirs().directories()).allMatch(LogDirState.Online.class::isInstance);
+        assertThat(LogFixture.records(log)).hasSize(1);
     }
 
     @Test
