@@ -3,6 +3,7 @@ package io.moldau.ops.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.ops.node.AppliedMetadata;
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.node.Ran;
 import io.moldau.testing.Await;
@@ -88,6 +89,7 @@ class KerberosIT {
                             new AccessControlEntry("User:ALICE", "*", AclOperation.ALL, AclPermissionType.ALLOW))))
                     .all()
                     .get();
+            AppliedMetadata.await(admin, List.of(1, 2));
         }
     }
 

@@ -11,6 +11,7 @@ import io.moldau.ops.chaos.cluster.NodeHandle;
 import io.moldau.ops.chaos.cluster.NodePlan;
 import io.moldau.ops.chaos.cluster.Subject;
 import io.moldau.ops.cli.Tool;
+import io.moldau.ops.node.AppliedMetadata;
 import io.moldau.ops.node.Logins;
 import io.moldau.ops.node.Ran;
 import io.moldau.testing.Await;
@@ -135,6 +136,9 @@ class SaslClusterIT {
                         .toList())
                 .all()
                 .get();
+        AppliedMetadata.await(
+                cluster.view().admin(),
+                cluster.brokers().stream().map(NodeHandle::id).toList());
     }
 
     private static Certificate newCertificate() throws IOException {
