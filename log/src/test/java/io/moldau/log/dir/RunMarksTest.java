@@ -15,6 +15,7 @@ import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.MockTime;
 import io.moldau.wire.record.BatchBuilder;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -113,7 +114,9 @@ class RunMarksTest {
         Path mark = DATA.resolve(RunMarks.MARK);
         byte[] witness = RunWitness.toBytes(1_000, storage.stamp(mark));
         time.advanceMillis(500);
-        storage.replace(DATA.resolve(RunMarks.WITNESS), witness, true);
+        try (var file = storage.open(DATA.resolve(RunMarks.WITNESS), LogStorage.Access.READ_WRITE)) {
+            file.write(ByteBuffer.wrap(witness), 0);
+        }
         assertThat(previous(storage, DATA).sameFiles()).isTrue();
 
         storage.replace(mark, storage.readAll(mark), true);

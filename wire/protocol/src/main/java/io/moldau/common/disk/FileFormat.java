@@ -18,8 +18,6 @@ public enum FileFormat {
     RUN_MARK("moldau-run|moldau-run-witness", 1, 1),
     /// Written at every level: earlier releases ignore it.
     RUN_VOLUME("moldau-run-volume", 1, 1),
-    /// A renamed `.kafka_cleanshutdown`, at every level: earlier releases ignore it.
-    LAST_STOP("moldau-last-stop", 0, 0),
     METADATA_POSITION("moldau-metadata-position(\\.old)?", 1, 1),
     /// Written from level 2 on.
     CONTROLLERS("moldau-controllers", 1, 1),
@@ -39,10 +37,11 @@ public enum FileFormat {
     METADATA_SNAPSHOT("((damaged\\.)?snapshot|prepared)\\.\\d+_\\d+|fetched\\.snapshot|metadata-snapshot", 1, 1),
 
     /// Kafka's formats, with Kafka's versions. `meta.properties` holds the stamp of a log directory.
+    /// `moldau-last-stop` is a renamed `.kafka_cleanshutdown`.
     KAFKA(
             "\\d{20}\\.(log|index|timeindex|txnindex|snapshot)(\\.(deleted|cleaned|swap))*"
                     + "|leader-epoch-checkpoint|partition\\.metadata|meta\\.properties|\\.kafka_cleanshutdown"
-                    + "|(recovery-point|log-start|replication|cleaner)-offset-checkpoint",
+                    + "|(recovery-point|log-start|replication|cleaner)-offset-checkpoint|moldau-last-stop",
             0,
             0),
     /// Ratis' formats.
