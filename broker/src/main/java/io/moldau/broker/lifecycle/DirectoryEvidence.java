@@ -106,6 +106,7 @@ public final class DirectoryEvidence implements MetadataPublisher {
                     .setLogDir(MetadataRecords.id(directoryIds.getOrDefault(run.path(), Uuid.ZERO)))
                     .setCleanEpoch(run.cleanEpoch())
                     .setRun(toMessage(run.previous()))
+                    .setRemounted(run.remounted())
                     .setHasWitness(run.hasWitness())
                     .setFsyncInterval(run.fsyncInterval())
                     .addAllReplicas(byTopic(listed))

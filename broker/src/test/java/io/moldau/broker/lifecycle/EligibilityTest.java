@@ -72,10 +72,6 @@ class EligibilityTest {
     @RunsIn(Part.CI)
     void aDeathAtEveryStepAndEveryChangeOfADirectory(Activity activity, Death death) throws IOException {
         for (Change change : Change.values()) {
-            // After a reboot, only another replica can show that a snapshot of the last seconds is one.
-            if (change == Change.RECENT_SNAPSHOT && death == Death.POWER_LOSS) {
-                continue;
-            }
             int step = 1;
             while (play(activity, step, death, change)) {
                 step++;
@@ -111,6 +107,10 @@ class EligibilityTest {
                 // A directory that is older than another's clean stop counts as a copy.
                 boolean provable =
                         death == Death.KILL || (activity == Activity.STOP ? !interrupted : topic.equals(FLUSHED));
+                // Only another replica can show that fsynced records of the last seconds are missing.
+                if (index == changed && change == Change.RECENT_SNAPSHOT && topic.equals(FLUSHED)) {
+                    continue;
+                }
                 if (broker.isEligible(topic, index)) {
                     assertThat(broker.isComplete(topic, index))
                             .as("completeness of %s", what)
@@ -195,7 +195,7 @@ class EligibilityTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"KILL, RECENT_SNAPSHOT", "KILL, REATTACHED", "POWER_LOSS, RECENT_COPY", "POWER_LOSS, EMPTIED"})
+    @CsvSource({"KILL, RECENT_COPY", "POWER_LOSS, RECENT_COPY", "POWER_LOSS, EMPTIED"})
     void aSoleDirectoryShowsItsChangeToAControllerThatHasHeardNothing(Death death, Change change) throws IOException {
         var broker = new ReturningBroker(1, MoldauVersion.LEVEL_4);
         broker.produce();
@@ -227,6 +227,17 @@ class EligibilityTest {
             broker.changeController();
             die(broker, Death.KILL);
         }
+    }
+
+    @Test
+    void anotherMountAfterAKillLeavesOnlyFlushedTopicsEligible() throws IOException {
+        var broker = new ReturningBroker(1, MoldauVersion.LEVEL_4);
+        broker.serve(1);
+        change(broker, path(0), Change.RECENT_SNAPSHOT, broker.disk.copy());
+
+        broker.start();
+
+        assertThat(TOPICS).filteredOn(topic -> broker.isEligible(topic, 0)).containsExactly(FLUSHED);
     }
 
     @Test

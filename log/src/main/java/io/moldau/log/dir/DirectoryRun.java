@@ -13,9 +13,11 @@ import org.slf4j.LoggerFactory;
 /// What one log directory recorded about the last registered process, when it was opened.
 ///
 /// @param cleanEpoch the broker epoch of that process if it stopped the directory cleanly, else -1
+/// @param remounted whether its volume was mounted again without a reboot, which `previous` leaves out
 /// @param hasWitness false if the witness is missing or a copy; unlike [Previous#sameFiles], valid after a reboot
 /// @param fsyncInterval a power loss lowers the write count at most to a multiple of this
-public record DirectoryRun(Path path, long cleanEpoch, Previous previous, boolean hasWitness, long fsyncInterval) {
+public record DirectoryRun(
+        Path path, long cleanEpoch, Previous previous, boolean remounted, boolean hasWitness, long fsyncInterval) {
 
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryRun.class);
 
@@ -34,16 +36,22 @@ public record DirectoryRun(Path path, long cleanEpoch, Previous previous, boolea
             RunVolume volume = stored.brokerEpoch() >= markEpoch ? stored : RunVolume.UNKNOWN;
             Path witness = path.resolve(RunMarks.WITNESS);
             boolean hasWitness = storage.existsOrThrow(witness) && volume.mayBeWitness(storage.fileId(witness));
-            boolean sameFiles = mark != null
-                    && hasWitness
-                    && volume.mayBeMount(storage.mountId(path))
-                    && stampsMatch(storage, path, mark);
+            Previous previous = previous(storage, mark, mark != null && hasWitness && stampsMatch(storage, path, mark));
+            boolean remounted = previous.sameBoot() && !volume.mayBeMount(storage.mountId(path));
+            if (remounted && cleanEpoch < 0) {
+                LOG.warn("A volume was mounted again without a clean stop, and may have lost writes path={}", path);
+            }
             long interval = volume.brokerEpoch() == markEpoch ? RunMarkWriter.FSYNC_INTERVAL : FAILURE_STEP;
-            return new DirectoryRun(path, cleanEpoch, previous(storage, mark, sameFiles), hasWitness, interval);
+            return new DirectoryRun(path, cleanEpoch, previous, remounted, hasWitness, interval);
         } catch (IOException e) {
             LOG.warn("The evidence of the previous run cannot be read path={}", path, e);
-            return new DirectoryRun(path, cleanEpoch, previous(storage, mark, false), false, FAILURE_STEP);
+            return new DirectoryRun(path, cleanEpoch, previous(storage, mark, false), false, false, FAILURE_STEP);
         }
+    }
+
+    /// For a controller of an earlier release, which would not compare the write count after a power loss.
+    Previous summary() {
+        return remounted ? new Previous(previous.brokerEpoch(), true, false, previous.writeCount()) : previous;
     }
 
     private static Previous previous(LogStorage storage, @Nullable RunMark mark, boolean sameFiles) {

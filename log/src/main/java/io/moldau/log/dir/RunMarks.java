@@ -44,7 +44,7 @@ public final class RunMarks {
     /// @param brokerEpoch the lowest of their marks, -1 if none has one
     /// @param sameBoot whether all have a mark that was written since the machine last started; if one is a copy,
     ///     those without a mark do not count
-    /// @param sameFiles whether all have the witness that was written with the mark, on the same mount
+    /// @param sameFiles whether all have the witness that was written with the mark
     /// @param writeCount the lowest of their marks
     public record Previous(long brokerEpoch, boolean sameBoot, boolean sameFiles, long writeCount) {
 
@@ -80,8 +80,8 @@ public final class RunMarks {
                 .map(it -> new RunMarkWriter(
                         storage, it, () -> brokerEpoch, previousIn(it).writeCount()))
                 .toList();
-        this.previous = weakest(
-                byDirectory.values().stream().map(DirectoryRun::previous).toList());
+        this.previous =
+                weakest(byDirectory.values().stream().map(DirectoryRun::summary).toList());
     }
 
     /// Makes the next start report the directory as replaced, so that no controller counts its replicas as complete.
@@ -102,7 +102,7 @@ public final class RunMarks {
     }
 
     Previous previousIn(LogDirectory directory) {
-        return byDirectory.get(directory) instanceof DirectoryRun run ? run.previous() : UNMARKED;
+        return byDirectory.get(directory) instanceof DirectoryRun run ? run.summary() : UNMARKED;
     }
 
     /// Of the directories that could be opened. Empty after `metadata accept`, as epochs repeat in another history.

@@ -307,7 +307,10 @@ final class FormatTable {
             row(LEVEL_6, "TopicReplicas", "topic_id partition_ids"),
             // Level 7: the evidence of every log directory, and what it is compared with
             row(LEVEL_7, "RegisterBrokerRequest", "log_dir_evidence"),
-            row(LEVEL_7, "LogDirEvidence", "log_dir clean_epoch run has_witness fsync_interval replicas has_unlisted"),
+            row(
+                    LEVEL_7,
+                    "LogDirEvidence",
+                    "log_dir clean_epoch run has_witness fsync_interval replicas has_unlisted remounted"),
             row(LEVEL_7, "RegisterBrokerRecord", "progress"),
             row(LEVEL_7, "RunProgressRecord", "broker_epoch write_count"),
             row(LEVEL_7, "BrokerRegistrationChangeRecord", "write_count"));

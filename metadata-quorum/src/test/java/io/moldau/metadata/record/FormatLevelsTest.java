@@ -65,7 +65,7 @@ class FormatLevelsTest {
             MoldauVersion.LEVEL_6,
             11L,
             MoldauVersion.LEVEL_7,
-            17L);
+            18L);
 
     @Test
     void everyMessageFieldAndEnumValueHasALevel() throws IOException {

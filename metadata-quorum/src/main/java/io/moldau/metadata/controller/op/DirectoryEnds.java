@@ -95,7 +95,8 @@ final class DirectoryEnds {
         }
         long written = run.getBrokerEpoch() == required.brokerEpoch() ? required.writeCount() : 0;
         if (run.getSameBoot()) {
-            return run.getSameFiles() && run.getWriteCount() >= written ? End.KILLED : End.REPLACED;
+            End ofOriginal = directory.getRemounted() ? End.MACHINE_FAILED : End.KILLED;
+            return run.getSameFiles() && run.getWriteCount() >= written ? ofOriginal : End.REPLACED;
         }
         long durable = written - written % Math.max(1, directory.getFsyncInterval());
         // A copy is likelier than a power loss between the stops of two directories.
