@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.common.MoldauVersion;
 import io.moldau.common.TopicPartition;
+import io.moldau.log.recovery.CleanShutdownMarker;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.log.storage.SimulatedStorage.Unforced;
 import io.moldau.log.storage.StorageException;
@@ -238,6 +239,42 @@ class EligibilityTest {
         broker.start();
 
         assertThat(TOPICS).filteredOn(topic -> broker.isEligible(topic, 0)).containsExactly(FLUSHED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCleanStopsMarkerCoversOnlyACopyFromAfterTheStop(boolean copiedAfter) throws IOException {
+        var broker = new ReturningBroker(1, MoldauVersion.LATEST);
+        broker.serve(1);
+        SimulatedStorage before = broker.disk.copy();
+        broker.produce();
+        broker.stop();
+        die(broker, Death.POWER_LOSS);
+        Path marker = path(0).resolve(CleanShutdownMarker.FILE_NAME);
+        byte[] content = broker.disk.readAll(marker);
+        change(broker, path(0), Change.RECENT_COPY, copiedAfter ? broker.disk.copy() : before);
+        broker.disk.replace(marker, content, true);
+
+        broker.start();
+
+        assertThat(TOPICS).allMatch(topic -> broker.isEligible(topic, 0) == copiedAfter);
+    }
+
+    /// The manual's step after a restore.
+    @ParameterizedTest
+    @CsvSource({"true, KILL", "false, KILL", "false, POWER_LOSS"})
+    void deletingTheWitnessEndsEligibility(boolean stopped, Death death) throws IOException {
+        var broker = new ReturningBroker(1, MoldauVersion.LATEST);
+        broker.serve(1);
+        if (stopped) {
+            broker.stop();
+        }
+        die(broker, death);
+        broker.disk.delete(path(0).resolve("moldau-run-witness"));
+
+        broker.start();
+
+        assertThat(TOPICS).noneMatch(topic -> broker.isEligible(topic, 0));
     }
 
     @Test

@@ -1,14 +1,17 @@
 package io.moldau.log.dir;
 
 import io.moldau.log.recovery.CleanShutdownMarker;
+import io.moldau.log.recovery.CleanShutdownMarker.Content;
+import io.moldau.log.recovery.CleanShutdownMarker.Run;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The clean-shutdown marker of a directory between a start and its registration. No record is acknowledged in that
-/// time, so the directory is still complete if the start is killed.
+/// A clean-shutdown marker as evidence that a directory is complete. A start keeps it under another name until the
+/// registration: no record is acknowledged in that time, so it still holds if the start is killed.
 final class LastStop {
 
     static final String FILE_NAME = "moldau-last-stop";
@@ -17,28 +20,60 @@ final class LastStop {
 
     private LastStop() {}
 
-    /// Removes the marker. The caller fsyncs the directory.
-    static void takeMarker(LogStorage storage, Path directory, long brokerEpoch) throws IOException {
-        Path marker = directory.resolve(CleanShutdownMarker.FILE_NAME);
+    static void writeMarker(LogStorage storage, Path directory, long brokerEpoch) throws IOException {
+        Run run = RunMarks.read(storage, directory)
+                .map(mark -> new Run(mark.brokerEpoch(), mark.writeCount()))
+                .orElse(null);
+        CleanShutdownMarker.write(storage, directory, new Content(brokerEpoch, run));
+    }
+
+    /// Durably removes the marker from its place.
+    ///
+    /// @return the broker epoch of the stop that it proves, else -1
+    static long takeMarker(LogStorage storage, Path directory, Content marker) throws IOException {
+        long brokerEpoch = provenEpoch(storage, directory, marker);
+        Path file = directory.resolve(CleanShutdownMarker.FILE_NAME);
         if (brokerEpoch >= 0) {
             try {
-                storage.rename(marker, directory.resolve(FILE_NAME));
-                return;
+                storage.rename(file, directory.resolve(FILE_NAME));
             } catch (IOException e) {
                 LOG.warn("The clean-shutdown marker cannot be kept until the registration path={}", directory, e);
             }
         }
-        storage.delete(marker);
+        storage.delete(file);
+        storage.syncDirectory(directory);
+        return brokerEpoch;
     }
 
-    /// -1 if it is unknown.
+    /// Of the marker that an earlier start has kept, -1 if there is none.
     static long brokerEpoch(LogStorage storage, Path directory) {
         try {
-            return CleanShutdownMarker.readFile(storage, directory.resolve(FILE_NAME))
-                    .orElse(-1);
+            Content marker = CleanShutdownMarker.readFile(storage, directory.resolve(FILE_NAME));
+            return marker == null ? -1 : provenEpoch(storage, directory, marker);
         } catch (IOException e) {
             LOG.warn("The last clean stop cannot be read path={}", directory, e);
             return -1;
         }
+    }
+
+    /// The marker is a hidden file, so it outlives `rm -r DIR/*` and the restore of an older copy.
+    private static long provenEpoch(LogStorage storage, Path directory, Content marker) throws IOException {
+        boolean hadMark = marker.run() != null || storage.existsOrThrow(directory.resolve(RunMarks.MARK));
+        boolean restored = (hadMark && !storage.existsOrThrow(directory.resolve(RunMarks.WITNESS)))
+                || RunMarks.read(storage, directory)
+                        .filter(mark -> isBefore(mark, marker.run()))
+                        .isPresent();
+        if (restored && marker.brokerEpoch() >= 0) {
+            LOG.warn("A log directory was restored after its clean stop, and may lack records path={}", directory);
+            return -1;
+        }
+        return marker.brokerEpoch();
+    }
+
+    private static boolean isBefore(RunMark mark, @Nullable Run stop) {
+        return stop != null
+                && (mark.brokerEpoch() == stop.brokerEpoch()
+                        ? mark.writeCount() < stop.writeCount()
+                        : mark.brokerEpoch() < stop.brokerEpoch());
     }
 }

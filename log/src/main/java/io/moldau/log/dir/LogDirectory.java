@@ -110,28 +110,25 @@ final class LogDirectory implements LogJournal {
             }
             lock = storage.lock(path.resolve(".lock"));
             RunMarks.checkVersion(storage, path);
-            var marker = CleanShutdownMarker.read(storage, path);
             var markerFile = path.resolve(CleanShutdownMarker.FILE_NAME);
-            long markerMs = marker.isPresent() ? storage.lastModifiedMs(markerFile) : -1;
+            var marker = CleanShutdownMarker.readFile(storage, markerFile);
+            long markerMs = marker != null ? storage.lastModifiedMs(markerFile) : -1;
             var remembered = LogDirJournal.read(storage, path, markerMs);
             var journal = remembered != null ? remembered : LogDirJournal.empty(storage, path);
             journal.finishRenames();
             var summaries = new LinkedHashMap<>(journal.summaries());
-            var leftovers = adoptDirectories(storage, path, journal, summaries, marker.isPresent());
+            var leftovers = adoptDirectories(storage, path, journal, summaries, marker != null);
             space.withRoom(() -> {
                 journal.start();
                 return journal;
             });
-            if (marker.isPresent()) {
-                LastStop.takeMarker(storage, path, marker.getAsLong());
-                storage.syncDirectory(path);
-            }
+            long cleanEpoch = marker == null ? -1 : LastStop.takeMarker(storage, path, marker);
             return new LogDirectory(
                     storage,
                     path,
                     listener,
                     new LogDirState.Online(path),
-                    marker.orElse(-1L),
+                    cleanEpoch,
                     lock,
                     journal,
                     summaries,
@@ -666,7 +663,7 @@ final class LogDirectory implements LogJournal {
         }
         checkpoints.write(storage, path);
         if (allSound) {
-            CleanShutdownMarker.write(storage, path, brokerEpoch);
+            LastStop.writeMarker(storage, path, brokerEpoch);
             open.close(storage.lastModifiedMs(path.resolve(CleanShutdownMarker.FILE_NAME)));
         } else {
             open.settle();

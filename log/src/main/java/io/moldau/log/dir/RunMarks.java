@@ -145,10 +145,10 @@ public final class RunMarks {
         }
     }
 
-    /// Before the first clean-shutdown marker, so that a copy of another directory has a lower count. A hung disk
+    /// Before the first clean-shutdown marker, so that a copy of any directory has a lower count. A hung disk
     /// must not keep the others from stopping, so this neither fsyncs nor waits for a round.
     void advanceForStop() {
-        if (comparesStops() && round.tryLock()) {
+        if (brokerEpoch >= 0 && round.tryLock()) {
             try {
                 long next = nextCount();
                 writers.forEach(writer -> writer.writeLast(next));
@@ -160,17 +160,13 @@ public final class RunMarks {
 
     /// Before this directory's own clean-shutdown marker.
     void fsyncForStop(LogDirectory directory) {
-        if (comparesStops() && directory.isOnline()) {
+        if (brokerEpoch >= 0 && directory.isOnline()) {
             try (var file = storage.open(directory.path().resolve(MARK), LogStorage.Access.READ_WRITE)) {
                 file.force();
             } catch (IOException e) {
                 LOG.warn("The run mark was not fsynced path={}", directory.path(), e);
             }
         }
-    }
-
-    private boolean comparesStops() {
-        return brokerEpoch >= 0 && writers.size() > 1;
     }
 
     /// Makes it durable that directories have failed, before another log takes the name of one that they hold. Does

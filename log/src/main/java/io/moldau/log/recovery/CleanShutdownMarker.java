@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// The `.kafka_cleanshutdown` file of a log directory: there while nothing in the directory is in doubt. It
 /// holds the epoch of the broker that stopped (KIP-966), as JSON.
@@ -15,14 +16,28 @@ public final class CleanShutdownMarker {
     public static final String FILE_NAME = ".kafka_cleanshutdown";
 
     private static final Pattern BROKER_EPOCH = Pattern.compile("\"brokerEpoch\"\\s*:\\s*(-?\\d{1,18})\\b");
+    private static final Pattern RUN = Pattern.compile("\"run\":\"(\\d{1,18})/(\\d{1,18})\"");
 
     /// Kafka ignores this field, and replaces the file whenever it has used the directory.
     private static final String WRITER = "\"writer\":\"moldau\"";
 
     private CleanShutdownMarker() {}
 
+    /// The directory's run mark at the stop.
+    public record Run(long brokerEpoch, long writeCount) {}
+
+    /// @param brokerEpoch -1 in a marker without one, or with a bad sector
+    /// @param run null if Kafka or an earlier release wrote the marker, or the directory had no mark
+    public record Content(long brokerEpoch, @Nullable Run run) {}
+
     public static void write(LogStorage storage, Path logDir, long brokerEpoch) throws IOException {
-        var json = "{\"version\":0,\"brokerEpoch\":" + brokerEpoch + "," + WRITER + "}";
+        write(storage, logDir, new Content(brokerEpoch, null));
+    }
+
+    public static void write(LogStorage storage, Path logDir, Content content) throws IOException {
+        String run =
+                content.run() instanceof Run(long epoch, long count) ? ",\"run\":\"" + epoch + "/" + count + "\"" : "";
+        var json = "{\"version\":0,\"brokerEpoch\":" + content.brokerEpoch() + "," + WRITER + run + "}";
         storage.replace(logDir.resolve(FILE_NAME), json.getBytes(StandardCharsets.UTF_8), true);
     }
 
@@ -33,16 +48,21 @@ public final class CleanShutdownMarker {
 
     /// The epoch in the marker, -1 in one without or with a bad sector; nothing if there is no marker.
     public static OptionalLong read(LogStorage storage, Path logDir) throws IOException {
-        return readFile(storage, logDir.resolve(FILE_NAME));
+        Content content = readFile(storage, logDir.resolve(FILE_NAME));
+        return content == null ? OptionalLong.empty() : OptionalLong.of(content.brokerEpoch());
     }
 
-    /// [#read] for a marker that has been renamed.
-    public static OptionalLong readFile(LogStorage storage, Path path) throws IOException {
+    /// Reads a marker under any name; null if there is none.
+    public static @Nullable Content readFile(LogStorage storage, Path path) throws IOException {
         if (!storage.exists(path)) {
-            return OptionalLong.empty();
+            return null;
         }
         byte[] content = DerivedFiles.readInLogDir(storage, () -> storage.readAll(path));
-        var found = BROKER_EPOCH.matcher(content == null ? "" : new String(content, StandardCharsets.UTF_8));
-        return OptionalLong.of(found.find() ? Long.parseLong(found.group(1)) : -1L);
+        String json = content == null ? "" : new String(content, StandardCharsets.UTF_8);
+        var epoch = BROKER_EPOCH.matcher(json);
+        var run = RUN.matcher(json);
+        return new Content(
+                epoch.find() ? Long.parseLong(epoch.group(1)) : -1L,
+                run.find() ? new Run(Long.parseLong(run.group(1)), Long.parseLong(run.group(2))) : null);
     }
 }

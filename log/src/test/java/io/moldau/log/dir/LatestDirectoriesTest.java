@@ -53,7 +53,8 @@ class LatestDirectoriesTest {
     void aCleanStopStillCountsAfterAPowerLossAndAStartWithoutARegistration() throws IOException {
         run(5, FIRST, SECOND).close(5);
         disk.cutPower(SimulatedStorage.Unforced.LOST);
-        disk.delete(SECOND.resolve(RunMarks.WITNESS));
+        time.advanceMillis(1);
+        disk.replace(SECOND.resolve(RunMarks.WITNESS), new byte[0], true);
         open(FIRST, SECOND, ADDED).closeAsFound();
 
         LatestDirectories latest =
