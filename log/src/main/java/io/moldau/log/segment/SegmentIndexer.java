@@ -554,7 +554,9 @@ final class SegmentIndexer {
     long offsetBelowTimestamp(long timestamp) throws IOException {
         ensureIndexes();
         var entry = indexes.timeEntryAtOrBefore(timestamp);
+        // Entries that were appended to an index that had lost its end are too low.
         if (entry == null
+                || timestamp <= unindexedTimestamp
                 || fitOf(
                                 new SparseIndex.Entry(entry.timestamp(), relative(entry.lastOffset())),
                                 ByteBuffer.allocate(LOOKUP_CHUNK))

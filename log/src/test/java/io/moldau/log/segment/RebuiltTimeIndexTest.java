@@ -68,6 +68,20 @@ class RebuiltTimeIndexTest {
     }
 
     @Test
+    void appendsDoNotHideARecordWhoseTimeEntryWasLost() throws IOException {
+        for (int timestamp : new int[] {1, 2, 3, 50, 90, 1, 1}) {
+            append(timestamp);
+        }
+        PartitionLog log = reopenWithOneTimeEntry();
+        var before = log.offsetForTimestamp(60, Long.MAX_VALUE);
+
+        append(10);
+        append(20);
+
+        assertThat(log.offsetForTimestamp(60, Long.MAX_VALUE)).isNotNull().isEqualTo(before);
+    }
+
+    @Test
     void aLookUpByTimeFindsRecordsWhoseEntryWasLostWithARoll() {
         for (int i = 0; i < 14; i++) {
             fixture.append(new BatchBuilder()
