@@ -72,7 +72,7 @@ public final class AdmissionSetup {
             } catch (IOException | UncheckedIOException e) {
                 // It is taken offline later, and must not stop a controller that has its log.
                 doubt = "its log directory " + logDir + " cannot be read and may hold partitions (" + e.getMessage()
-                        + ")";
+                        + "). If the cluster is new, repair that directory or remove it from log.dirs, and restart that node";
             }
         }
         return doubt;
