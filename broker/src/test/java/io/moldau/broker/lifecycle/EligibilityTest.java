@@ -278,6 +278,23 @@ class EligibilityTest {
     }
 
     @Test
+    void aTornMarkStillCountsAsAPowerLossAfterAStartThatMarkedOnlyAnotherDirectory() throws IOException {
+        var broker = new ReturningBroker(2, MoldauVersion.LATEST);
+        broker.serve(1);
+        die(broker, Death.POWER_LOSS);
+        broker.disk.flipBit(path(1).resolve("moldau-run"), 0);
+        broker.start();
+        SimulatedStorage unmarked = broker.disk.copy();
+        broker.mark();
+        die(broker, Death.KILL);
+        broker.disk.rollBack(path(1), unmarked);
+
+        broker.start();
+
+        assertThat(broker.isEligible(FLUSHED, 1)).isTrue();
+    }
+
+    @Test
     void noWriteCountIsStoredBelowLevel7() throws IOException {
         var broker = new ReturningBroker(1, MoldauVersion.LEVEL_6);
         broker.serve(1);

@@ -39,8 +39,8 @@ final class DirectoryEnds {
             if (directory.getCleanEpoch() >= 0) {
                 countsAtStop.merge(run.getBrokerEpoch(), run.getWriteCount(), Math::max);
             }
-            survived |= directory.getCleanEpoch() == existing.epoch()
-                    || (run.getSameBoot() && run.getBrokerEpoch() == existing.epoch());
+            survived |= run.getBrokerEpoch() == required.brokerEpoch()
+                    && (run.getSameBoot() || directory.getCleanEpoch() == required.brokerEpoch());
         }
         this.powerLossIsExcluded = survived;
 
