@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 /// What one log directory recorded about the last registered process, when it was opened.
 ///
 /// @param cleanEpoch the broker epoch of that process if it stopped the directory cleanly, else -1
-/// @param remounted whether its volume was mounted again without a reboot, which `previous` leaves out
+/// @param remounted whether its volume was mounted again without a clean stop or a reboot; `previous` ignores that
 /// @param hasWitness false if the witness is missing or a copy; unlike [Previous#sameFiles], valid after a reboot
 /// @param fsyncInterval a power loss lowers the write count at most to a multiple of this
 public record DirectoryRun(
@@ -37,8 +37,8 @@ public record DirectoryRun(
             Path witness = path.resolve(RunMarks.WITNESS);
             boolean hasWitness = storage.existsOrThrow(witness) && volume.mayBeWitness(storage.fileId(witness));
             Previous previous = previous(storage, mark, mark != null && hasWitness && stampsMatch(storage, path, mark));
-            boolean remounted = previous.sameBoot() && !volume.mayBeMount(storage.mountId(path));
-            if (remounted && cleanEpoch < 0) {
+            boolean remounted = cleanEpoch < 0 && previous.sameBoot() && !volume.mayBeMount(storage.mountId(path));
+            if (remounted) {
                 LOG.warn("A volume was mounted again without a clean stop, and may have lost writes path={}", path);
             }
             long interval = volume.brokerEpoch() == markEpoch ? RunMarkWriter.FSYNC_INTERVAL : FAILURE_STEP;

@@ -124,6 +124,20 @@ class RunMarksTest {
         assertThat(previous(storage, DATA).sameFiles()).isFalse();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anotherMountMattersOnlyWithoutACleanStop(boolean cleanStop) throws IOException {
+        LogDirs dirs = run(storage, DATA);
+        if (cleanStop) {
+            dirs.close(7);
+        }
+        SimulatedStorage unmounted = storage.copy();
+        unmounted.reattach(DATA, SimulatedStorage.Unforced.LOST);
+        open(unmounted, DATA).abandon();
+
+        assertThat(previous(unmounted, DATA).sameFiles()).isEqualTo(cleanStop);
+    }
+
     @Test
     void aPowerLossKeepsTheEpochAndShowsAnotherBoot() throws IOException {
         run(storage, DATA).abandon();
