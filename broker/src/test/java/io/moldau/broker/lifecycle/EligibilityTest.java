@@ -252,7 +252,12 @@ class EligibilityTest {
         die(broker, Death.POWER_LOSS);
         Path marker = path(0).resolve(CleanShutdownMarker.FILE_NAME);
         byte[] content = broker.disk.readAll(marker);
-        change(broker, path(0), Change.RECENT_COPY, copiedAfter ? broker.disk.copy() : before);
+        if (copiedAfter) {
+            change(broker, path(0), Change.RECENT_COPY, broker.disk.copy());
+        } else {
+            // As if the files were overwritten in place, which leaves the marker as the only evidence.
+            broker.disk.rollBack(path(0), before);
+        }
         broker.disk.replace(marker, content, true);
 
         broker.start();

@@ -39,6 +39,9 @@ final class LastStop {
             } catch (IOException e) {
                 LOG.warn("The clean-shutdown marker cannot be kept until the registration path={}", directory, e);
             }
+        } else if (marker.brokerEpoch() >= 0) {
+            // Without the marker, the copy could pass for the original after a power loss.
+            storage.delete(directory.resolve(RunMarks.WITNESS));
         }
         storage.delete(file);
         storage.syncDirectory(directory);
