@@ -4,6 +4,7 @@ import io.moldau.common.InvariantViolation;
 import io.moldau.common.disk.NewerFormatException;
 import io.moldau.metadata.image.snapshot.ImageReader;
 import io.moldau.metadata.image.snapshot.ImageWriter;
+import io.moldau.metadata.quorum.StrictFiles;
 import io.moldau.metadata.record.MetadataBatch;
 import io.moldau.metadata.record.MetadataRecord;
 import java.io.BufferedInputStream;
@@ -78,7 +79,10 @@ public final class MetadataFiles {
         CommitMark.Mark mark = new CommitMark(directory.resolve("commit.mark")).read();
         long committed = mark == null ? -1 : mark.index();
         try (Stream<Path> groups = Files.list(directory.resolve("raft"))) {
-            for (Path group : groups.filter(Files::isDirectory).sorted().toList()) {
+            for (Path group : groups.sorted().toList()) {
+                if (!StrictFiles.isDirectory(group)) {
+                    continue;
+                }
                 readSnapshot(group.resolve("sm"), visitor);
                 readLog(group.resolve("current"), committed, visitor);
             }
@@ -170,7 +174,7 @@ public final class MetadataFiles {
     }
 
     private static List<Path> list(Path directory) throws IOException {
-        if (!Files.isDirectory(directory)) {
+        if (!StrictFiles.isDirectory(directory)) {
             return List.of();
         }
         try (Stream<Path> files = Files.list(directory)) {

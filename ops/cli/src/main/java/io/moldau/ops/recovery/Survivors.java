@@ -58,8 +58,11 @@ public record Survivors(
         }
         Path copy = directory.resolve(MetadataCopyFormat.FILE_NAME);
         Path kept = directory.resolve(MetadataCopyFormat.KEPT_FILE_NAME);
-        if (Files.exists(copy) || Files.exists(kept)) {
-            addCopy(Files.exists(copy) ? copy : kept);
+        // A copy whose look-up fails is reported as unreadable.
+        if (!Files.notExists(copy)) {
+            addCopy(copy);
+        } else if (!Files.notExists(kept)) {
+            addCopy(kept);
         }
         attempt(
                 directory.resolve(PositionFile.NAME),

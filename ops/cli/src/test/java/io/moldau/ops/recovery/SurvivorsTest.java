@@ -19,7 +19,14 @@ class SurvivorsTest {
     /// A link to itself stands in for a corrupt inode.
     @ParameterizedTest
     @ValueSource(
-            strings = {"__cluster_metadata", "__cluster_metadata/raft", "__cluster_metadata.before-recovery.1/raft"})
+            strings = {
+                "__cluster_metadata",
+                "__cluster_metadata/raft",
+                "__cluster_metadata.before-recovery.1/raft",
+                "__cluster_metadata/raft/group",
+                "__cluster_metadata/raft/group/current",
+                "moldau-metadata-copy"
+            })
     void aLogWhoseStatFailsIsReportedAsUnreadable(String name) throws IOException {
         Path file = data.resolve(name);
         Files.createDirectories(file.getParent());
