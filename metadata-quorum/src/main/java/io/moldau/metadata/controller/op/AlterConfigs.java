@@ -260,6 +260,7 @@ public final class AlterConfigs {
         DeleteProtection.checkLevel(image, wanted);
         QueueLevel.check(image, resource.type(), wanted);
         checkMinIsr(image, resource, current, wanted);
+        DurabilitySwitch.check(image, resource, wanted, settings);
         CommitTier.checkLevel(image, wanted);
         CommitTier.checkSwitchOff(current, wanted);
         checkBalanceSettings(image, resource, wanted);

@@ -16,7 +16,7 @@ final class TopicRules {
 
     static final String MIN_INSYNC_REPLICAS = "min.insync.replicas";
     static final String UNCLEAN_ELECTION = "unclean.leader.election.enable";
-    private static final String DURABILITY = "moldau.durability";
+    static final String DURABILITY = "moldau.durability";
     private static final String FLUSHED = "flushed";
 
     private final MetadataImage image;
@@ -78,7 +78,7 @@ final class TopicRules {
         return topic != null && isFlushed(topic.name());
     }
 
-    private static boolean flushes(Map<String, String> overrides, boolean otherwise) {
+    static boolean flushes(Map<String, String> overrides, boolean otherwise) {
         String durability = overrides.get(DURABILITY);
         return durability == null ? otherwise : durability.strip().equals(FLUSHED);
     }
