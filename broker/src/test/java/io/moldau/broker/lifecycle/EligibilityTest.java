@@ -299,6 +299,24 @@ class EligibilityTest {
         assertThat(broker.isEligible(FLUSHED, 1)).isTrue();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCleanStopBeforeTheFirstMarkOutlivesAPowerLossUnlessTheMarkIsCorrupt(boolean corrupt) throws IOException {
+        var broker = new ReturningBroker(1, MoldauVersion.LATEST);
+        broker.serve(2);
+        die(broker, Death.KILL);
+        broker.start();
+        broker.stop();
+        die(broker, Death.POWER_LOSS);
+        if (corrupt) {
+            broker.disk.flipBit(path(0).resolve("moldau-run"), 0);
+        }
+
+        broker.start();
+
+        assertThat(TOPICS).allMatch(topic -> broker.isEligible(topic, 0) != corrupt);
+    }
+
     @Test
     void noWriteCountIsStoredBelowLevel7() throws IOException {
         var broker = new ReturningBroker(1, MoldauVersion.LEVEL_6);

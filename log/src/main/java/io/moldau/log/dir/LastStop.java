@@ -6,7 +6,6 @@ import io.moldau.log.recovery.CleanShutdownMarker.Run;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
 import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,7 +20,9 @@ final class LastStop {
     private LastStop() {}
 
     static void writeMarker(LogStorage storage, Path directory, long brokerEpoch) throws IOException {
+        // A killed process may have left the mark, and a power loss must not lower it below the marker's.
         Run run = RunMarks.read(storage, directory)
+                .filter(_ -> RunMarks.fsync(storage, directory))
                 .map(mark -> new Run(mark.brokerEpoch(), mark.writeCount()))
                 .orElse(null);
         CleanShutdownMarker.write(storage, directory, new Content(brokerEpoch, run));
@@ -63,20 +64,20 @@ final class LastStop {
     private static long provenEpoch(LogStorage storage, Path directory, Content marker) throws IOException {
         boolean hadMark = marker.run() != null || storage.existsOrThrow(directory.resolve(RunMarks.MARK));
         boolean restored = (hadMark && !storage.existsOrThrow(directory.resolve(RunMarks.WITNESS)))
-                || RunMarks.read(storage, directory)
-                        .filter(mark -> isBefore(mark, marker.run()))
-                        .isPresent();
+                || (marker.run() instanceof Run stop
+                        && RunMarks.read(storage, directory)
+                                .filter(mark -> hasReached(mark, stop))
+                                .isEmpty());
         if (restored && marker.brokerEpoch() >= 0) {
-            LOG.warn("A log directory was restored after its clean stop, and may lack records path={}", directory);
+            LOG.warn("A log directory is not as its clean stop left it, and counts as restored path={}", directory);
             return -1;
         }
         return marker.brokerEpoch();
     }
 
-    private static boolean isBefore(RunMark mark, @Nullable Run stop) {
-        return stop != null
-                && (mark.brokerEpoch() == stop.brokerEpoch()
-                        ? mark.writeCount() < stop.writeCount()
-                        : mark.brokerEpoch() < stop.brokerEpoch());
+    private static boolean hasReached(RunMark mark, Run stop) {
+        return mark.brokerEpoch() == stop.brokerEpoch()
+                ? mark.writeCount() >= stop.writeCount()
+                : mark.brokerEpoch() > stop.brokerEpoch();
     }
 }

@@ -158,14 +158,21 @@ public final class RunMarks {
         }
     }
 
-    /// Before this directory's own clean-shutdown marker.
+    /// Before this directory is closed, which may end without a clean-shutdown marker.
     void fsyncForStop(LogDirectory directory) {
         if (brokerEpoch >= 0 && directory.isOnline()) {
-            try (var file = storage.open(directory.path().resolve(MARK), LogStorage.Access.READ_WRITE)) {
-                file.force();
-            } catch (IOException e) {
-                LOG.warn("The run mark was not fsynced path={}", directory.path(), e);
-            }
+            fsync(storage, directory.path());
+        }
+    }
+
+    /// @return whether the directory's mark is durable
+    static boolean fsync(LogStorage storage, Path directory) {
+        try (var file = storage.open(directory.resolve(MARK), LogStorage.Access.READ_WRITE)) {
+            file.force();
+            return true;
+        } catch (IOException e) {
+            LOG.warn("The run mark was not fsynced path={}", directory, e);
+            return false;
         }
     }
 
