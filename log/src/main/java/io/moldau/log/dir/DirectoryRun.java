@@ -36,8 +36,10 @@ public record DirectoryRun(
             RunVolume volume = stored.brokerEpoch() >= markEpoch ? stored : RunVolume.UNKNOWN;
             Path witness = path.resolve(RunMarks.WITNESS);
             boolean hasWitness = storage.existsOrThrow(witness) && volume.mayBeWitness(storage.fileId(witness));
-            Previous previous = previous(storage, mark, mark != null && hasWitness && stampsMatch(storage, path, mark));
-            boolean remounted = cleanEpoch < 0 && previous.sameBoot() && !volume.mayBeMount(storage.mountId(path));
+            boolean otherMount = !volume.mayBeMount(storage.mountId(path));
+            Previous previous =
+                    previous(storage, mark, mark != null && hasWitness && stampsMatch(storage, path, mark, otherMount));
+            boolean remounted = cleanEpoch < 0 && previous.sameBoot() && otherMount;
             if (remounted) {
                 LOG.warn("A volume was mounted again without a clean stop, and may have lost writes path={}", path);
             }
@@ -65,10 +67,18 @@ public record DirectoryRun(
                 mark.brokerEpoch() == RunMarks.INVALIDATED ? 0 : mark.writeCount());
     }
 
-    private static boolean stampsMatch(LogStorage storage, Path directory, RunMark mark) throws IOException {
+    /// @param otherMount whether the volume was mounted again, and so may have another device number
+    private static boolean stampsMatch(LogStorage storage, Path directory, RunMark mark, boolean otherMount)
+            throws IOException {
         Path witness = directory.resolve(RunMarks.WITNESS);
-        return storage.stamp(witness).equals(mark.witnessStamp())
+        String stamp = storage.stamp(witness);
+        return stamp.equals(mark.witnessStamp())
+                || (otherMount && withoutDevice(stamp).equals(withoutDevice(mark.witnessStamp())))
                 || RunWitness.follows(
                         storage.readAll(witness), mark.writeCount(), storage.stamp(directory.resolve(RunMarks.MARK)));
+    }
+
+    private static String withoutDevice(String stamp) {
+        return stamp.substring(stamp.indexOf('/') + 1);
     }
 }

@@ -63,7 +63,7 @@ public interface LogStorage {
     long lastModifiedMs(Path path) throws IOException;
 
     /// A word without spaces that changes whenever the file is written, and that a copy of the file does not share as
-    /// far as the file system can tell them apart.
+    /// far as the file system can tell them apart. What precedes its first slash, if it has one, names the device.
     default String stamp(Path path) throws IOException {
         return Long.toString(lastModifiedMs(path));
     }

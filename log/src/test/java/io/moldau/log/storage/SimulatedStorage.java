@@ -372,6 +372,12 @@ public final class SimulatedStorage implements LogStorage {
         return file(path).modifiedMs;
     }
 
+    /// A volume that is [reattached][#reattach] gets another device number.
+    @Override
+    public synchronized String stamp(Path path) throws IOException {
+        return (mounts.get(parent(path)) instanceof Integer device ? device + "/" : "") + lastModifiedMs(path);
+    }
+
     @Override
     public synchronized String fileId(Path path) throws IOException {
         return file(path).createdMs + "/";
