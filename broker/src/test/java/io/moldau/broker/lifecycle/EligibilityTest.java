@@ -283,20 +283,16 @@ class EligibilityTest {
     }
 
     @Test
-    void aTornMarkStillCountsAsAPowerLossAfterAStartThatMarkedOnlyAnotherDirectory() throws IOException {
+    void aDirectoryWithACorruptMarkMayBeACopyOfAnyAge() throws IOException {
         var broker = new ReturningBroker(2, MoldauVersion.LATEST);
         broker.serve(1);
         die(broker, Death.POWER_LOSS);
         broker.disk.flipBit(path(1).resolve("moldau-run"), 0);
-        broker.start();
-        SimulatedStorage unmarked = broker.disk.copy();
-        broker.mark();
-        die(broker, Death.KILL);
-        broker.disk.rollBack(path(1), unmarked);
 
         broker.start();
 
-        assertThat(broker.isEligible(FLUSHED, 1)).isTrue();
+        assertThat(broker.isEligible(FLUSHED, 0)).isTrue();
+        assertThat(broker.isEligible(FLUSHED, 1)).isFalse();
     }
 
     @ParameterizedTest

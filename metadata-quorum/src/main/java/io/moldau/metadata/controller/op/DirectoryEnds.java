@@ -23,7 +23,6 @@ final class DirectoryEnds {
     private final RunProgress required;
     /// By broker epoch, the highest write count of a directory that was stopped cleanly.
     private final Map<Long, Long> countsAtStop = new HashMap<>();
-    private final boolean powerLossIsExcluded;
     private final Map<Uuid, End> byDirectory = new HashMap<>();
     private final Map<Replica, End> byLog = new HashMap<>();
     private final End ofUnlisted;
@@ -33,16 +32,12 @@ final class DirectoryEnds {
         this.existing = existing;
         List<LogDirEvidence> directories = request.getLogDirEvidenceList();
         this.required = required(existing, directories, heardWriteCount);
-        boolean survived = false;
         for (LogDirEvidence directory : directories) {
             RunEvidence run = directory.getRun();
             if (directory.getCleanEpoch() >= 0) {
                 countsAtStop.merge(run.getBrokerEpoch(), run.getWriteCount(), Math::max);
             }
-            survived |= run.getBrokerEpoch() == required.brokerEpoch()
-                    && (run.getSameBoot() || directory.getCleanEpoch() == required.brokerEpoch());
         }
-        this.powerLossIsExcluded = survived;
 
         var online = new HashSet<>(MetadataRecords.uuids(request.getLogDirsList()));
         boolean knowsDirectories =
@@ -87,8 +82,7 @@ final class DirectoryEnds {
         }
         RunEvidence run = directory.getRun();
         if (run.getBrokerEpoch() < 0) {
-            // A power loss can tear the mark, but does not remove the witness.
-            return powerLossIsExcluded ? End.REPLACED : directory.getHasWitness() ? End.MACHINE_FAILED : End.UNMARKED;
+            return End.UNMARKED;
         }
         if (!isCurrent(run.getBrokerEpoch()) || !directory.getHasWitness()) {
             return End.REPLACED;
