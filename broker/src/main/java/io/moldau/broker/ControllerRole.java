@@ -27,6 +27,7 @@ import io.moldau.common.ApiException;
 import io.moldau.common.Endpoint;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
+import io.moldau.common.disk.DurableDirectories;
 import io.moldau.common.memory.MemoryUse;
 import io.moldau.common.time.Timer;
 import io.moldau.log.space.DirectorySpace;
@@ -307,6 +308,8 @@ final class ControllerRole implements AutoCloseable {
                 Map.of());
         try {
             DirectorySpace.makeRoomToStart(services.storage(), config.metadataLogDir());
+            // Only a directory that exists has a mount.
+            DurableDirectories.create(quorumConfig.directory());
             return MetadataQuorumNode.start(
                     quorumConfig,
                     new MetadataQuorumNode.Services(
@@ -321,7 +324,7 @@ final class ControllerRole implements AutoCloseable {
                             transport),
                     admission,
                     services.hazards(),
-                    services.storage().mountId(config.metadataLogDir()));
+                    services.storage().mountId(quorumConfig.directory()));
         } catch (IOException e) {
             throw new StartException("The metadata quorum cannot start: " + e.getMessage(), e);
         }
