@@ -256,6 +256,11 @@ public final class BrokerRegistrar implements MetadataPublisher {
 
     /// Sends the best form of the directories' evidence that the controller accepts, which only a refusal shows.
     private CompletableFuture<RegisterBrokerResponse> send(RegisterBrokerRequest request) {
+        if (request.hasFlushedTopics()) {
+            return sendOrElse(
+                    request.toBuilder().clearLatestRun().build(),
+                    request.toBuilder().clearFlushedTopics().build());
+        }
         if (request.getLogDirEvidenceCount() > 0) {
             return sendOrElse(
                     request.toBuilder().clearLatestRun().build(),

@@ -17,6 +17,7 @@ import io.moldau.metadata.message.LogDirEvidence;
 import io.moldau.metadata.message.RegisterBrokerRequest;
 import io.moldau.metadata.message.ReplicaId;
 import io.moldau.metadata.message.RunEvidence;
+import io.moldau.metadata.message.TopicIds;
 import io.moldau.metadata.message.TopicReplicas;
 import io.moldau.metadata.record.MetadataRecords;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Gives the controller what it needs to decide whether this broker still has the records that its previous process
@@ -38,6 +40,9 @@ public final class DirectoryEvidence implements MetadataPublisher {
 
     /// So many logs fit the smallest frame limit of a controller. The rest count as lost if a directory is.
     static final int MAX_LISTED = 200_000;
+
+    /// So many topic ids fit beside those logs. The rest count as not flushed.
+    static final int MAX_FLUSHED_TOPICS = 100_000;
 
     private final int brokerId;
     private final Uuid incarnation;
@@ -71,6 +76,7 @@ public final class DirectoryEvidence implements MetadataPublisher {
         if (latestRun instanceof LatestRun latest) {
             registration.setLatestRun(latest);
         }
+        logs.runMarks().flushedTopics().previous().ifPresent(ids -> registration.setFlushedTopics(toMessage(ids)));
         logs.missingFolders().stream().limit(MAX_MISSING).forEach(id -> registration.addMissingReplicas(toMessage(id)));
     }
 
@@ -124,6 +130,13 @@ public final class DirectoryEvidence implements MetadataPublisher {
                     .addPartitionIds(id.partition());
         }
         return topics.values().stream().map(TopicReplicas.Builder::build).toList();
+    }
+
+    static TopicIds toMessage(Set<Uuid> flushedTopics) {
+        return TopicIds.newBuilder()
+                .addAllIds(MetadataRecords.ids(
+                        flushedTopics.stream().limit(MAX_FLUSHED_TOPICS).toList()))
+                .build();
     }
 
     private static RunEvidence toMessage(RunMarks.Previous previous) {

@@ -16,6 +16,7 @@ import io.moldau.metadata.message.LatestRun;
 import io.moldau.metadata.message.LogDirEvidence;
 import io.moldau.metadata.message.RegisterBrokerRequest;
 import io.moldau.metadata.message.RegisterBrokerResponse;
+import io.moldau.metadata.message.TopicIds;
 import io.moldau.metadata.record.FormatLevels;
 import io.moldau.testing.Await;
 import io.moldau.testing.StagesFaults;
@@ -102,19 +103,21 @@ class BrokerRegistrarTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"LEVEL_5", "LEVEL_6", "LEVEL_7"})
+    @EnumSource(names = {"LEVEL_5", "LEVEL_6", "LEVEL_7", "LEVEL_8"})
     void aControllerGetsOnlyTheBestEvidenceThatItSupports(MoldauVersion level) {
         supported = level;
         registrar(() -> RegisterBrokerRequest.newBuilder()
                         .setLatestRun(LatestRun.getDefaultInstance())
                         .addLogDirEvidence(LogDirEvidence.getDefaultInstance())
+                        .setFlushedTopics(TopicIds.getDefaultInstance())
                         .build())
                 .start();
 
         Await.until("a heartbeat", () -> !heartbeats.isEmpty());
         var request = (RegisterBrokerRequest) accepted.getFirst();
         assertThat(request.hasLatestRun()).isEqualTo(level == MoldauVersion.LEVEL_6);
-        assertThat(request.getLogDirEvidenceCount() > 0).isEqualTo(level == MoldauVersion.LEVEL_7);
+        assertThat(request.getLogDirEvidenceCount() > 0).isEqualTo(level.isAtLeast(MoldauVersion.LEVEL_7));
+        assertThat(request.hasFlushedTopics()).isEqualTo(level == MoldauVersion.LEVEL_8);
     }
 
     @Test

@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -67,6 +68,16 @@ class DirectoryEvidenceTest {
 
         assertThat(message.getReplicasCount()).isEqualTo(DirectoryEvidence.MAX_LISTED);
         assertThat(message.getSerializedSize()).isLessThan(ControllerRequests.MIN_FRAME_LIMIT_BYTES / 3 * 2);
+    }
+
+    @Test
+    void theFlushedTopicsTakeLessThanAQuarterOfAFrame() {
+        var message = DirectoryEvidence.toMessage(Stream.generate(() -> Uuid.random(random))
+                .limit(DirectoryEvidence.MAX_FLUSHED_TOPICS + 1)
+                .collect(Collectors.toSet()));
+
+        assertThat(message.getIdsCount()).isEqualTo(DirectoryEvidence.MAX_FLUSHED_TOPICS);
+        assertThat(message.getSerializedSize()).isLessThan(ControllerRequests.MIN_FRAME_LIMIT_BYTES / 4);
     }
 
     private LogDirs open(Path... directories) throws IOException {

@@ -81,6 +81,19 @@ class EligibilityTest {
         }
     }
 
+    @Test
+    void aSwitchToFlushedThatTheBrokerMissedDoesNotKeepItEligible() throws IOException {
+        var broker = new ReturningBroker(1, MoldauVersion.LATEST);
+        broker.serve(1);
+        die(broker, Death.POWER_LOSS);
+
+        broker.setDurability(ReturningBroker.REPLICATED, FLUSHED);
+        broker.start();
+
+        assertThat(broker.isEligible(ReturningBroker.REPLICATED, 0)).isFalse();
+        assertThat(broker.isEligible(FLUSHED, 0)).isTrue();
+    }
+
     /// @return whether the activity had that many steps
     private static boolean play(Activity activity, int step, Death death, Change change) throws IOException {
         var broker = new ReturningBroker(DIRECTORIES, MoldauVersion.LATEST);

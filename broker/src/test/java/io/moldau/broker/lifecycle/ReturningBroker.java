@@ -65,17 +65,13 @@ final class ReturningBroker {
         logs = open();
         register();
         mark();
+        logs.runMarks().flushedTopics().update(List.of(idOf(FLUSHED)), _ -> true);
         for (String topic : TOPICS) {
             apply(MetadataRecords.of(TopicRecord.newBuilder()
                     .setName(topic)
                     .setTopicId(MetadataRecords.id(idOf(topic)))
                     .build()));
-            apply(MetadataRecords.of(ConfigRecord.newBuilder()
-                    .setResourceType(ConfigResource.Type.TOPIC.code())
-                    .setResourceName(topic)
-                    .setName("moldau.durability")
-                    .setValue(topic)
-                    .build()));
+            setDurability(topic, topic);
             for (int index = 0; index < directoryCount; index++) {
                 assign(topic, index, index);
                 logs.prefer(new TopicPartition(topic, index), path(index));
@@ -94,6 +90,16 @@ final class ReturningBroker {
 
     void addDirectory(int index) {
         directories.put(path(index), new Uuid(70, index));
+    }
+
+    /// Changes only the metadata.
+    void setDurability(String topic, String value) {
+        apply(MetadataRecords.of(ConfigRecord.newBuilder()
+                .setResourceType(ConfigResource.Type.TOPIC.code())
+                .setResourceName(topic)
+                .setName("moldau.durability")
+                .setValue(value)
+                .build()));
     }
 
     /// Changes only the metadata.

@@ -72,6 +72,7 @@ final class RunMarkWriter {
         Path witness = directory.path().resolve(RunMarks.WITNESS);
         Path markFile = directory.path().resolve(RunMarks.MARK);
         overwrite(
+                storage,
                 witness,
                 RunWitness.toBytes(highestCount + 1, storage.exists(markFile) ? storage.stamp(markFile) : ""),
                 false);
@@ -87,7 +88,7 @@ final class RunMarkWriter {
         highestCount = Math.max(highestCount, next);
         var mark = new RunMark(epoch, next, storage.bootId(), storage.stamp(witness));
         boolean durable = registers || (reported && next / FSYNC_INTERVAL > durableCount / FSYNC_INTERVAL);
-        overwrite(markFile, mark.toBytes(), durable);
+        overwrite(storage, markFile, mark.toBytes(), durable);
         if (registers) {
             storage.delete(directory.path().resolve(LastStop.FILE_NAME));
             storage.syncDirectory(directory.path());
@@ -105,6 +106,7 @@ final class RunMarkWriter {
         Path path = directory.path();
         try {
             overwrite(
+                    storage,
                     path.resolve(RunVolume.FILE_NAME),
                     RunVolume.current(storage, path, epoch).toBytes(),
                     true);
@@ -113,7 +115,7 @@ final class RunMarkWriter {
         }
     }
 
-    private void overwrite(Path path, byte[] content, boolean sync) throws IOException {
+    static void overwrite(LogStorage storage, Path path, byte[] content, boolean sync) throws IOException {
         try (var file = storage.open(path, LogStorage.Access.CREATE)) {
             file.write(ByteBuffer.wrap(content), 0);
             if (sync) {

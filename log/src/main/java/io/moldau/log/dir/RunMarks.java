@@ -66,6 +66,7 @@ public final class RunMarks {
     private final List<RunMarkWriter> writers;
     private final Map<LogDirectory, DirectoryRun> byDirectory = new LinkedHashMap<>();
     private final Previous previous;
+    private final FlushedTopicFiles flushedTopics;
     private final ReentrantLock round = new ReentrantLock();
     private volatile long brokerEpoch = -1;
     private volatile long writeCount;
@@ -80,6 +81,7 @@ public final class RunMarks {
                 .map(it -> new RunMarkWriter(
                         storage, it, () -> brokerEpoch, previousIn(it).writeCount()))
                 .toList();
+        this.flushedTopics = new FlushedTopicFiles(storage, byDirectory);
         this.previous =
                 weakest(byDirectory.values().stream().map(DirectoryRun::summary).toList());
     }
@@ -99,6 +101,10 @@ public final class RunMarks {
 
     public Previous previous() {
         return previous;
+    }
+
+    public FlushedTopicFiles flushedTopics() {
+        return flushedTopics;
     }
 
     Previous previousIn(LogDirectory directory) {
@@ -121,6 +127,7 @@ public final class RunMarks {
         if (epoch != brokerEpoch) {
             round.lock();
             try {
+                flushedTopics.registered(epoch);
                 brokerEpoch = epoch;
                 writeAll();
             } finally {

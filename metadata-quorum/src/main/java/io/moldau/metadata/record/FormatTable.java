@@ -6,6 +6,7 @@ import static io.moldau.common.MoldauVersion.LEVEL_3;
 import static io.moldau.common.MoldauVersion.LEVEL_4;
 import static io.moldau.common.MoldauVersion.LEVEL_6;
 import static io.moldau.common.MoldauVersion.LEVEL_7;
+import static io.moldau.common.MoldauVersion.LEVEL_8;
 
 import io.moldau.common.MoldauVersion;
 import java.util.List;
@@ -313,7 +314,11 @@ final class FormatTable {
                     "log_dir clean_epoch run has_witness fsync_interval replicas has_unlisted remounted"),
             row(LEVEL_7, "RegisterBrokerRecord", "progress"),
             row(LEVEL_7, "RunProgressRecord", "broker_epoch write_count"),
-            row(LEVEL_7, "BrokerRegistrationChangeRecord", "write_count"));
+            row(LEVEL_7, "BrokerRegistrationChangeRecord", "write_count"),
+
+            // Level 8: the durability that a broker ran with
+            row(LEVEL_8, "RegisterBrokerRequest", "flushed_topics"),
+            row(LEVEL_8, "TopicIds", "ids"));
 
     private FormatTable() {}
 

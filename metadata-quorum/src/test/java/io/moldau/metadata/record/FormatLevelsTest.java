@@ -65,7 +65,9 @@ class FormatLevelsTest {
             MoldauVersion.LEVEL_6,
             11L,
             MoldauVersion.LEVEL_7,
-            18L);
+            18L,
+            MoldauVersion.LEVEL_8,
+            4L);
 
     @Test
     void everyMessageFieldAndEnumValueHasALevel() throws IOException {

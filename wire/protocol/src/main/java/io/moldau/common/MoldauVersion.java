@@ -29,7 +29,10 @@ public enum MoldauVersion {
     LEVEL_6,
 
     /// A registration has the evidence of each log directory, and the metadata how far each broker has written.
-    LEVEL_7;
+    LEVEL_7,
+
+    /// A registration lists the topics whose records the broker had fsynced.
+    LEVEL_8;
 
     /// The name of the feature.
     public static final String FEATURE = "moldau.version";
@@ -38,7 +41,7 @@ public enum MoldauVersion {
     public static final MoldauVersion OLDEST = LEVEL_0;
 
     /// The highest level that this release can read and write.
-    public static final MoldauVersion LATEST = LEVEL_7;
+    public static final MoldauVersion LATEST = LEVEL_8;
 
     /// Empty if this release does not know the level.
     public static Optional<MoldauVersion> of(int level) {

@@ -19,6 +19,8 @@ import io.moldau.broker.lifecycle.SeenMetadata;
 import io.moldau.broker.metadata.HungUpBrokers;
 import io.moldau.broker.replica.AlterPartitionSender;
 import io.moldau.broker.replica.DirectoryAssignments;
+import io.moldau.broker.replica.Durability;
+import io.moldau.broker.replica.FlushedTopics;
 import io.moldau.broker.replica.FollowerBrokers;
 import io.moldau.broker.replica.KeptRecords;
 import io.moldau.broker.replica.LeaderlessReplicas;
@@ -68,6 +70,7 @@ public final class ReplicaComponent implements Component {
     private final KeptRecords kept;
     private final AlterPartitionSender isrChanges;
     private final PartitionRegistry partitions;
+    private final FlushedTopics flushedTopics;
     private final ReplicaFetchers fetchers;
     private final DirectoryAssignments assignments;
     private final ReplicationThrottle leaderThrottle;
@@ -147,6 +150,12 @@ public final class ReplicaComponent implements Component {
                 node.background(),
                 node.faults());
         node.closings().add("partitions", partitions);
+        this.flushedTopics = new FlushedTopics(
+                logs,
+                partitions,
+                (image, topic) -> Durability.of(node.resolver().durability(topic, image.configs())),
+                node.tasks().pool("flushed-topics", 1));
+        node.closings().add("flushed topics", flushedTopics);
         node.closings().add("replica fetchers", this::stopReplicating);
     }
 
@@ -222,6 +231,7 @@ public final class ReplicaComponent implements Component {
         registrar.addToHeartbeats(leaderless::addTo);
         publishers.add(
                 Publishers.Phase.REPLICAS,
+                flushedTopics,
                 new TrashedLogs(partitions, logs),
                 new StrayLogs(config.nodeId(), logs, seen::isCoveredBy),
                 new PartitionChangesPublisher(partitions, this::topicSettings),
@@ -280,6 +290,7 @@ public final class ReplicaComponent implements Component {
     private void checkFollowers() {
         partitions.checkUnsettledFollowers();
         kept.check();
+        flushedTopics.storePending();
         LogRenewal renewing = renewal;
         if (renewing != null) {
             renewing.look();

@@ -4,6 +4,7 @@ import static io.moldau.metadata.controller.op.TopicRules.DURABILITY;
 
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.MoldauVersion;
 import io.moldau.metadata.controller.ControllerSettings;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.ConfigResource;
@@ -14,7 +15,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /// Refuses a switch to `moldau.durability=flushed` that a replica which counts as complete would miss. Its broker may
-/// have lost power, and would be judged at its return as if it had fsynced every record.
+/// have lost power, and would be judged at its return as if it had fsynced every record. From level 8 on, every
+/// broker reports what it has fsynced instead.
 final class DurabilitySwitch {
 
     private DurabilitySwitch() {}
@@ -22,6 +24,9 @@ final class DurabilitySwitch {
     /// @param wanted all overrides that the resource is to have
     static void check(
             MetadataImage image, ConfigResource resource, Map<String, String> wanted, ControllerSettings settings) {
+        if (image.features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_8)) {
+            return;
+        }
         Map<String, String> current = image.configs().overrides(resource);
         boolean isDefault = resource.equals(ConfigResource.brokerDefault());
         // A topic without an override may get a default that the same request sets.

@@ -76,7 +76,7 @@ final class LeaderUpdates {
         var records = new ArrayList<MetadataRecord>();
         for (TopicImage topic : image.topics().topics()) {
             PartitionRules topicRules = rules.of(topic.name());
-            boolean flushed = rules.isFlushed(topic.name());
+            boolean flushed = rules.isFlushed(topic.name()) && !ofBroker.skippedFsyncs(topic.id());
             topic.partitions().forEach((id, partition) -> {
                 if (!partition.replicas().contains(brokerId)) {
                     return;
@@ -111,7 +111,7 @@ final class LeaderUpdates {
         // A replica in the trash misses nothing while its broker is away, so it stays in sync unless it lost records.
         for (TrashedTopic trashed : image.trash().oldestFirst()) {
             PartitionRules topicRules = rules.of(trashed.settings());
-            boolean flushed = rules.isFlushed(trashed.settings());
+            boolean flushed = rules.isFlushed(trashed.settings()) && !ofBroker.skippedFsyncs(trashed.id());
             trashed.topic().partitions().forEach((id, partition) -> {
                 if (isSole(partition, brokerId) || !isCountedOn(partition, brokerId)) {
                     return;

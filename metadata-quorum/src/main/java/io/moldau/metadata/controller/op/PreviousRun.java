@@ -24,13 +24,15 @@ import org.jspecify.annotations.Nullable;
 /// @param missing partitions whose folder is gone from a directory that is still there
 /// @param latest from a broker whose highest level is 6
 /// @param ends from a later broker. With neither, as after `metadata accept`, `end` holds for all directories
+/// @param flushedTopics null if the previous process was of a release that does not record them
 record PreviousRun(
         End end,
         List<Uuid> directories,
         boolean hasAllDirectories,
         Set<Replica> missing,
         @Nullable Latest latest,
-        @Nullable DirectoryEnds ends) {
+        @Nullable DirectoryEnds ends,
+        @Nullable Set<Uuid> flushedTopics) {
 
     /// How the previous process ended, from the best to the worst.
     enum End {
@@ -97,6 +99,10 @@ record PreviousRun(
                 latest,
                 existing != null && request.getLogDirEvidenceCount() > 0 && !request.getMissingReplicasTruncated()
                         ? new DirectoryEnds(existing, request, heardWriteCount)
+                        : null,
+                request.hasFlushedTopics()
+                        ? new HashSet<>(
+                                MetadataRecords.uuids(request.getFlushedTopics().getIdsList()))
                         : null);
     }
 
@@ -189,7 +195,12 @@ record PreviousRun(
     }
 
     private PreviousRun withEnd(End other) {
-        return new PreviousRun(other, directories, hasAllDirectories, missing, null, null);
+        return new PreviousRun(other, directories, hasAllDirectories, missing, null, null, flushedTopics);
+    }
+
+    /// Whether the previous process may have acknowledged records without an fsync, whatever the topic's setting is.
+    boolean skippedFsyncs(Uuid topicId) {
+        return flushedTopics != null && !flushedTopics.contains(topicId);
     }
 
     /// Whether the files of the broker's replica are gone, or older than what the previous process left.

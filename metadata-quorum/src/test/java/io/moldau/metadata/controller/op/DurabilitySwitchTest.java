@@ -3,6 +3,7 @@ package io.moldau.metadata.controller.op;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.common.Errors;
+import io.moldau.common.MoldauVersion;
 import io.moldau.common.Uuid;
 import io.moldau.metadata.controller.ConfigValidator;
 import io.moldau.metadata.controller.ControllerSettings;
@@ -12,6 +13,7 @@ import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.partition.LeaderRecoveryState;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.record.ConfigRecord;
+import io.moldau.metadata.record.FeatureLevelRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.TopicRecord;
 import io.moldau.wire.message.IncrementalAlterConfigsRequestData;
@@ -37,8 +39,16 @@ class DurabilitySwitchTest {
         "t, flushed, replicated, true, true, NONE",
         "'', replicated, flushed, true, true, NONE"
     })
-    void aSwitchToFlushedNeedsEveryEligibleReplica(
+    void belowLevel8ASwitchToFlushedNeedsEveryEligibleReplica(
             String name, @Nullable String before, String value, boolean fenced, boolean eligible, Errors expected) {
+        assertThat(switchAt(MoldauVersion.LEVEL_7, name, before, value, fenced, eligible))
+                .isEqualTo(expected);
+        assertThat(switchAt(MoldauVersion.LEVEL_8, name, before, value, fenced, eligible))
+                .isEqualTo(Errors.NONE);
+    }
+
+    private static Errors switchAt(
+            MoldauVersion level, String name, @Nullable String before, String value, boolean fenced, boolean eligible) {
         var topicId = MetadataRecords.id(new Uuid(4, 4));
         List<Integer> none = List.of();
         var partition = new PartitionRegistration(
@@ -60,6 +70,10 @@ class DurabilitySwitchTest {
         MetadataImage image = TestImages.apply(
                 TestImages.withBrokers(1),
                 List.of(
+                        MetadataRecords.of(FeatureLevelRecord.newBuilder()
+                                .setName(MoldauVersion.FEATURE)
+                                .setLevel(level.level())
+                                .build()),
                         MetadataRecords.of(TestImages.broker(1, fenced).toRecord()),
                         MetadataRecords.of(TopicRecord.newBuilder()
                                 .setName("t")
@@ -76,6 +90,6 @@ class DurabilitySwitchTest {
         var result = new AlterConfigs(ConfigValidator.acceptAll(), ControllerSettings.DEFAULTS)
                 .incremental(image, new IncrementalAlterConfigsRequestData().setResources(List.of(resource)));
 
-        assertThat(result.response().responses().getFirst().errorCode()).isEqualTo(expected.code());
+        return Errors.forCode(result.response().responses().getFirst().errorCode());
     }
 }

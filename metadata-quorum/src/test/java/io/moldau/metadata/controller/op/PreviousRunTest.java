@@ -245,7 +245,7 @@ class PreviousRunTest {
                 directories,
                 Set.of(new PreviousRun.Replica(TOPIC, 0)),
                 PreviousRun.Others.WEAKER);
-        var previous = new PreviousRun(PreviousRun.End.REPLACED, directories, true, Set.of(), latest, null);
+        var previous = new PreviousRun(PreviousRun.End.REPLACED, directories, true, Set.of(), latest, null, null);
         List<Integer> only = List.of(0);
         List<Integer> none = List.of();
         var unassigned = new PartitionRegistration(

@@ -95,7 +95,7 @@ class TrashCallsTest {
     }
 
     private void restart(int broker, PreviousRun.End end) {
-        var previous = new PreviousRun(end, List.of(new Uuid(60, broker)), true, Set.of(), null, null);
+        var previous = new PreviousRun(end, List.of(new Uuid(60, broker)), true, Set.of(), null, null, null);
         apply(LeaderUpdates.brokerRestarted(image, broker, previous, SETTINGS));
     }
 
@@ -132,7 +132,7 @@ class TrashCallsTest {
             var directories = List.of(new Uuid(60, broker));
             Set<PreviousRun.Replica> logs = broker == 0 ? Set.of() : Set.of(new PreviousRun.Replica(ID, 0));
             var latest = new PreviousRun.Latest(PreviousRun.End.CLEAN, directories, logs, PreviousRun.Others.LOST);
-            var previous = new PreviousRun(PreviousRun.End.KILLED, directories, false, Set.of(), latest, null);
+            var previous = new PreviousRun(PreviousRun.End.KILLED, directories, false, Set.of(), latest, null, null);
             apply(LeaderUpdates.brokerRestarted(image, broker, previous, SETTINGS));
         }
         undelete("t");

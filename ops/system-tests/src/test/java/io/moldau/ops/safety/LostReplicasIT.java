@@ -92,6 +92,39 @@ class LostReplicasIT {
         }
     }
 
+    /// Another mount after a kill counts as a power loss. Needs a loop device.
+    @ParameterizedTest
+    @ValueSource(strings = {"flushed", "replicated"})
+    @RunsIn(Part.SAFETY)
+    void aBrokerIsJudgedByItsOwnDurabilityAndNotTheControllers(String onBrokers) throws Exception {
+        SmallVolume.assumePossible(folder);
+        var plan = ClusterPlan.of(Subject.MOLDAU, folder)
+                .controllers(9)
+                .brokers(1, 2)
+                .with("min.insync.replicas", "1")
+                .environment(id -> Map.of("MOLDAU_DURABILITY", id == 9 ? "flushed" : onBrokers));
+        try (var drill = Drill.prepare(plan);
+                var volume = SmallVolume.mountExt4(drill.node(1).plan().data(), 512)) {
+            drill.launch(9, 1, 2);
+            drill.awaitReady(9, 1, 2);
+            drill.write(TOPIC, 1, 2);
+            drill.node(2).stop();
+            drill.kill(1);
+            volume.snapshot(folder.resolve("snapshot"));
+            volume.restore(folder.resolve("snapshot"));
+
+            drill.launch(1);
+            drill.awaitReady(1);
+
+            if (onBrokers.equals("replicated")) {
+                drill.awaitHazard(1, "no_complete_replica");
+                drill.launch(2);
+                drill.awaitInSync(TOPIC, 2);
+            }
+            drill.assertKept(TOPIC);
+        }
+    }
+
     /// With 2 another replica is an eligible leader. With 1 only the reports show that the others are complete.
     @ParameterizedTest
     @ValueSource(ints = {1, 2})

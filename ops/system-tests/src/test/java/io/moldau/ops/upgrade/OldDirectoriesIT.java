@@ -46,7 +46,9 @@ class OldDirectoriesIT {
             "level-6",
             6,
             "level-7",
-            7));
+            7,
+            "level-8",
+            8));
 
     @TempDir
     private Path folder;

@@ -18,6 +18,9 @@ public enum FileFormat {
     RUN_MARK("moldau-run|moldau-run-witness", 1, 1),
     /// Written at every level: earlier releases ignore it.
     RUN_VOLUME("moldau-run-volume", 1, 1),
+
+    /// Written at every level: earlier releases ignore it.
+    FLUSHED_TOPICS("moldau-flushed-topics", 1, 1),
     METADATA_POSITION("moldau-metadata-position(\\.old)?", 1, 1),
     /// Written from level 2 on.
     CONTROLLERS("moldau-controllers", 1, 1),
@@ -30,7 +33,7 @@ public enum FileFormat {
     EXPIRED_TOMBSTONES("moldau-expired", 1, 1),
 
     /// The stamp of the quorum's directory, so its version rises with every level.
-    QUORUM_PROPERTIES("quorum\\.properties", 1, 2, 3, 4, 5, 6, 7, 8),
+    QUORUM_PROPERTIES("quorum\\.properties", 1, 2, 3, 4, 5, 6, 7, 8, 9),
     RAFT_MARK("(commit|vote|voters|log)\\.mark", 0, 0),
     /// Our entries, in Ratis' segments and in the copies of truncated ones.
     RAFT_ENTRY("log_\\d+-\\d+|log_inprogress_\\d+|term-\\d+-offset-\\d+", 1, 1),
