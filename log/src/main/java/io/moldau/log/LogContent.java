@@ -309,6 +309,9 @@ final class LogContent {
                         environment.time().milliseconds())
                 .within(environment.producerMemory())
                 .findingBatchesWith(SegmentCheck::find)
+                .keepingTailsWith(tail -> home.place()
+                        .journal()
+                        .beforeDiscarding(partition(), tail, environment.time().milliseconds()))
                 .load();
     }
 

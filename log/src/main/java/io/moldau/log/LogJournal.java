@@ -1,5 +1,7 @@
 package io.moldau.log;
 
+import io.moldau.common.TopicPartition;
+import io.moldau.log.recovery.DiscardedTail;
 import io.moldau.log.space.DirectorySpace;
 import io.moldau.log.storage.DiskException;
 import io.moldau.log.storage.StorageException;
@@ -14,6 +16,9 @@ public interface LogJournal {
 
     /// The log is about to be cut; offsets at or behind `offset` may be missing from now on.
     void beforeTruncation(PartitionLog log, long offset) throws IOException;
+
+    /// A recovery is about to remove the end of the partition's log. May move the files of the later segments away.
+    default void beforeDiscarding(TopicPartition partition, DiscardedTail tail, long nowMs) throws IOException {}
 
     /// The log begins at `offset` from now on; durable on return.
     void logStartAdvanced(PartitionLog log, long offset) throws IOException;

@@ -8,6 +8,7 @@ import io.moldau.log.LogJournal;
 import io.moldau.log.LogSummary;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.recovery.CleanShutdownMarker;
+import io.moldau.log.recovery.DiscardedTail;
 import io.moldau.log.recovery.OpeningState;
 import io.moldau.log.recovery.PartitionMetadataFile;
 import io.moldau.log.space.DirectorySpace;
@@ -47,7 +48,7 @@ final class LogDirectory implements LogJournal {
     private static final Pattern FUTURE = Pattern.compile("(.+)-(\\d{1,9})\\.[0-9a-f]{32}" + FUTURE_SUFFIX);
 
     // Strays in Kafka's eyes, which lets them lie.
-    private static final Pattern DAMAGED = Pattern.compile("(.+)\\.damaged([0-9a-f]{16})" + STRAY_SUFFIX);
+    private static final Pattern DAMAGED = Pattern.compile("(.+)\\.(?:damaged|discarded)([0-9a-f]{16})" + STRAY_SUFFIX);
     private static final long DAMAGED_KEPT_MS = TimeUnit.DAYS.toMillis(7);
 
     /// Told once when the directory fails.
@@ -295,6 +296,16 @@ final class LogDirectory implements LogJournal {
             openJournal().truncated(log.topicPartition(), offset);
             return log;
         });
+    }
+
+    @Override
+    public void beforeDiscarding(TopicPartition partition, DiscardedTail tail, long nowMs) throws IOException {
+        Path folder = path.resolve(named(partition, "discarded" + HexFormat.of().toHexDigits(nowMs), STRAY_SUFFIX));
+        if (DiscardedTails.keep(storage, tail, folder)) {
+            synchronized (this) {
+                leftToDelete.add(folder);
+            }
+        }
     }
 
     @Override
@@ -581,7 +592,7 @@ final class LogDirectory implements LogJournal {
         }
     }
 
-    /// Directories whose deletion an earlier run did not finish; each only once.
+    /// Directories whose deletion an earlier run did not finish, and those that a recovery has created; each only once.
     synchronized List<Path> takeLeftToDelete() {
         var taken = List.copyOf(leftToDelete);
         leftToDelete.clear();

@@ -257,6 +257,10 @@ public final class LogDirs implements AutoCloseable {
                     summary);
             found.add(log);
         });
+        scheduleDeletions(directory);
+    }
+
+    private void scheduleDeletions(LogDirectory directory) {
         for (var path : directory.takeLeftToDelete()) {
             if (CorruptLog.isName(String.valueOf(path.getFileName()))) {
                 corruptLogs.found(path, directory);
@@ -652,6 +656,7 @@ public final class LogDirs implements AutoCloseable {
     /// One round of upkeep, as [LogMaintenance#runOnce].
     public void runMaintenance(long nowMs) {
         runMarks.advance();
+        directories.forEach(this::scheduleDeletions);
         maintenance.runOnce(nowMs);
     }
 

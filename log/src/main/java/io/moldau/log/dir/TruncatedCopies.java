@@ -97,18 +97,24 @@ public final class TruncatedCopies {
                     "the copy needs " + bytes + " bytes, more than half of the " + usable + " that are free");
         }
         for (LogSegment segment : segments) {
-            try (LogFile target = storage.open(
-                    folder.resolve("%020d.log".formatted(segment.baseOffset())), LogStorage.Access.CREATE)) {
-                for (long at = from; at < segment.sizeInBytes(); at += buffer.limit()) {
-                    buffer.clear().limit((int) Math.min(BUFFER_BYTES, segment.sizeInBytes() - at));
-                    if (segment.file().read(buffer, at) == 0) {
-                        throw new IOException("'" + segment.path() + "' ends at byte " + at);
-                    }
-                    target.write(buffer.flip(), at - from);
-                }
-                target.force();
-            }
+            copy(storage, segment, from, folder);
             from = 0;
+        }
+    }
+
+    /// Copies a segment from that byte on into the folder, and fsyncs the file.
+    static void copy(LogStorage storage, LogSegment segment, int from, Path folder) throws IOException {
+        var buffer = ByteBuffer.allocate(BUFFER_BYTES);
+        try (LogFile target =
+                storage.open(folder.resolve("%020d.log".formatted(segment.baseOffset())), LogStorage.Access.CREATE)) {
+            for (long at = from; at < segment.sizeInBytes(); at += buffer.limit()) {
+                buffer.clear().limit((int) Math.min(BUFFER_BYTES, segment.sizeInBytes() - at));
+                if (segment.file().read(buffer, at) == 0) {
+                    throw new IOException("'" + segment.path() + "' ends at byte " + at);
+                }
+                target.write(buffer.flip(), at - from);
+            }
+            target.force();
         }
     }
 }

@@ -55,6 +55,7 @@ public final class LogLoader {
     private boolean namesChanged;
     private boolean abortedAreKnown;
     private BatchFinder finder = BatchFinder.NONE;
+    private DiscardedTail.Keeper keeper = _ -> {};
     private ProducerMemory producerMemory = ProducerMemory.unlimited();
 
     public LogLoader(
@@ -86,6 +87,11 @@ public final class LogLoader {
     /// Replays producer state also where a corrupt batch lies before the first one that it needs.
     public LogLoader findingBatchesWith(BatchFinder batchFinder) {
         finder = batchFinder;
+        return this;
+    }
+
+    public LogLoader keepingTailsWith(DiscardedTail.Keeper tailKeeper) {
+        keeper = tailKeeper;
         return this;
     }
 
@@ -308,6 +314,8 @@ public final class LogLoader {
                 if (base >= 0 && !names.contains(SegmentFiles.name(base, SegmentFiles.LOG))) {
                     LOG.warn("Removing index without a segment file={}", directory.resolve(name));
                     storage.delete(directory.resolve(name));
+                    // A killed recovery may have removed the segment, which a power loss must not bring back.
+                    namesChanged = true;
                 }
             }
         }
@@ -383,6 +391,7 @@ public final class LogLoader {
                     && before.canHold(segment.baseOffset())) {
                 refuseIfShort(walk.nextOffset, before, before.sizeInBytes());
                 LOG.warn("Records are missing before a segment file={} end={}", segment.path(), walk.nextOffset);
+                keepTail(i - 1, before.sizeInBytes(), walk);
                 dropSegmentsBehind(i - 1);
                 break;
             }
@@ -426,6 +435,7 @@ public final class LogLoader {
                     soundEnd,
                     size - soundEnd,
                     walk.nextOffset);
+            keepTail(index, soundEnd, walk);
             segment.cutAt(soundEnd);
             dropSegmentsBehind(index);
         }
@@ -495,6 +505,14 @@ public final class LogLoader {
             return at == position && batch.lastOffset() >= known.logStartOffset();
         });
         return end > position;
+    }
+
+    private void keepTail(int index, int position, Walk walk) throws IOException {
+        keeper.keep(new DiscardedTail(
+                segments.get(index),
+                position,
+                walk.nextOffset,
+                List.copyOf(segments.subList(index + 1, segments.size()))));
     }
 
     private void dropSegmentsBehind(int index) throws IOException {

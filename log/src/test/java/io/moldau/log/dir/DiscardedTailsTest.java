@@ -1,0 +1,124 @@
+package io.moldau.log.dir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.common.TopicIdPartition;
+import io.moldau.common.TopicPartition;
+import io.moldau.common.Uuid;
+import io.moldau.log.LogConfig;
+import io.moldau.log.LogMetrics;
+import io.moldau.log.PartitionLog;
+import io.moldau.log.append.AppendOrigin;
+import io.moldau.log.segment.SegmentFiles;
+import io.moldau.log.storage.SimulatedStorage;
+import io.moldau.testing.MockTime;
+import io.moldau.testing.StagesFaults;
+import io.moldau.wire.record.BatchBuilder;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Fsynced records after the recovery point, with corruption that looks like a torn write.
+@StagesFaults
+class DiscardedTailsTest {
+
+    private static final Path DATA = Path.of("/data");
+    private static final TopicIdPartition PARTITION = new TopicIdPartition(new Uuid(1, 2), new TopicPartition("t", 0));
+    private static final Path FIRST = SegmentFiles.path(DATA.resolve("t-0"), 0, SegmentFiles.LOG);
+    private static final Path SECOND = SegmentFiles.path(DATA.resolve("t-0"), 3, SegmentFiles.LOG);
+    private static final LogConfig CONFIG =
+            LogConfig.DEFAULTS.toBuilder().segmentBytes(7000).build();
+
+    private final MockTime time = new MockTime();
+    private final SimulatedStorage storage = new SimulatedStorage(time, new Random(3));
+    private int batchBytes;
+
+    @Test
+    void everyTruncatedByteSurvivesAnotherPowerLoss() throws IOException {
+        writeAndLosePower(5);
+        storage.flipBit(FIRST, 8L * (batchBytes + 1000));
+        byte[] first = storage.readAll(FIRST);
+        byte[] second = storage.readAll(SECOND);
+
+        assertThat(open().getOrCreate(PARTITION, CONFIG).logEndOffset()).isEqualTo(1);
+        storage.cutPower(SimulatedStorage.Unforced.LOST);
+
+        assertThat(open().strays().getOrDefault(DATA, List.of())).isEmpty();
+        assertThat(kept()).hasSize(1);
+        assertThat(storage.readAll(kept().getFirst().resolve(FIRST.getFileName())))
+                .isEqualTo(Arrays.copyOfRange(first, batchBytes, first.length));
+        assertThat(storage.readAll(kept().getFirst().resolve(SECOND.getFileName())))
+                .isEqualTo(second);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theFolderIsDeletedAfterAWeek(boolean restarted) throws IOException {
+        writeAndLosePower(3);
+        storage.flipBit(FIRST, 8L * 1000);
+        LogDirs dirs = open();
+        if (restarted) {
+            dirs.close();
+            dirs = open();
+        }
+
+        time.advanceMillis(Duration.ofDays(6).toMillis());
+        dirs.runMaintenance(time.milliseconds());
+        assertThat(kept()).hasSize(1);
+
+        time.advanceMillis(Duration.ofDays(1).toMillis());
+        dirs.runMaintenance(time.milliseconds());
+        assertThat(kept()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-100, 2", "100000, 3"})
+    void anUnfinishedAppendAndZerosAreNotKept(int addedBytes, long endOffset) throws IOException {
+        writeAndLosePower(3);
+        storage.overwrite(FIRST, Arrays.copyOf(storage.readAll(FIRST), 3 * batchBytes + addedBytes));
+
+        assertThat(open().getOrCreate(PARTITION, CONFIG).logEndOffset()).isEqualTo(endOffset);
+        assertThat(kept()).isEmpty();
+    }
+
+    @Test
+    void aLogOpensWithoutSpaceForTheCopy() throws IOException {
+        writeAndLosePower(3);
+        storage.flipBit(FIRST, 8L * (batchBytes + 1000));
+        storage.capacity(storage.totalBytes(DATA) - storage.usableBytes(DATA) + batchBytes);
+
+        assertThat(open().getOrCreate(PARTITION, CONFIG).logEndOffset()).isEqualTo(1);
+        assertThat(kept()).isEmpty();
+    }
+
+    private void writeAndLosePower(int batches) throws IOException {
+        PartitionLog log = open().getOrCreate(PARTITION, CONFIG);
+        for (int i = 0; i < batches; i++) {
+            var batch = new BatchBuilder()
+                    .append(time.milliseconds(), null, new byte[2000])
+                    .build();
+            log.appendAsLeader(batch, 1, AppendOrigin.CLIENT, time.milliseconds());
+        }
+        log.flushRecords();
+        batchBytes = (int) log.view().sizeInBytes() / batches;
+        storage.cutPower(SimulatedStorage.Unforced.LOST);
+    }
+
+    private List<Path> kept() {
+        return storage.list(DATA).stream()
+                .filter(name -> name.contains(".discarded"))
+                .map(DATA::resolve)
+                .toList();
+    }
+
+    private LogDirs open() throws IOException {
+        return LogDirs.open(List.of(DATA), storage, time, LogDirsConfig.defaults(new Random(1)), LogMetrics.NONE);
+    }
+}
