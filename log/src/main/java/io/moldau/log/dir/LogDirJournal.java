@@ -149,17 +149,13 @@ final class LogDirJournal {
         if (lacking || torn) {
             MissedRenames.apply(storage, logDir, replay.logs);
         }
-        boolean notesMayBeMissing = damaged || lacking || torn || (!newer.isEmpty() && !replay.sameMount);
+        boolean mayHaveLostWrites = !newer.isEmpty() && (!replay.sameMount || RunMarks.lacksWitness(storage, logDir));
+        boolean notesMayBeMissing = damaged || lacking || torn || mayHaveLostWrites;
         if (notesMayBeMissing && !(clean && newer.isEmpty())) {
             replay.logs.values().forEach(RememberedLog::machineFailed);
         }
         return new LogDirJournal(
-                storage,
-                logDir,
-                replay,
-                generation,
-                notesMayBeMissing,
-                hasCheckpoint && !damaged && !newer.isEmpty() && !replay.sameMount);
+                storage, logDir, replay, generation, notesMayBeMissing, hasCheckpoint && !damaged && mayHaveLostWrites);
     }
 
     private static JournalReplay newReplay(LogStorage storage, Path logDir) throws IOException {

@@ -218,6 +218,11 @@ public final class RunMarks {
         }
     }
 
+    /// Whether the directory has failed, or an operator has declared that it may have lost writes.
+    static boolean lacksWitness(LogStorage storage, Path directory) throws IOException {
+        return storage.existsOrThrow(directory.resolve(MARK)) && !storage.existsOrThrow(directory.resolve(WITNESS));
+    }
+
     private long nextCount() {
         recordFailures();
         return Math.max(writeCount + 1, leastCount());

@@ -29,7 +29,8 @@ public final class LogLoader {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogLoader.class);
     static final String REMEDY = CorruptLogException.REMEDY
-            + ". If another program wrote these files, stop the broker and move moldau-log-checkpoint and"
+            + ". If the volume was disconnected or restored, stop the broker and delete moldau-run-witness in the log"
+            + " directory. If another program wrote these files, stop the broker and move moldau-log-checkpoint and"
             + " moldau-log-journal-* out of the log directory";
 
     /// Exists while the transaction indexes are rebuilt, since empty ones look intact. Releases that do not know it

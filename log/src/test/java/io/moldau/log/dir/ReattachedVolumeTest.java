@@ -1,6 +1,7 @@
 package io.moldau.log.dir;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
@@ -8,8 +9,10 @@ import io.moldau.common.Uuid;
 import io.moldau.log.LogConfig;
 import io.moldau.log.LogMetrics;
 import io.moldau.log.append.AppendOrigin;
+import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.MockTime;
+import io.moldau.testing.StagesFaults;
 import io.moldau.wire.record.BatchBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,6 +21,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /// A volume that is disconnected loses what a power loss would, although the machine keeps running.
+@StagesFaults
 class ReattachedVolumeTest {
 
     private static final Path DATA = Path.of("/data");
@@ -35,6 +39,33 @@ class ReattachedVolumeTest {
         dirs.checkpoint();
 
         storage.reattach(DATA, SimulatedStorage.Unforced.LOST);
+
+        try (LogDirs next = open()) {
+            append(next);
+            assertThat(next.getOrCreate(PARTITION, LogConfig.DEFAULTS).logEndOffset())
+                    .isEqualTo(2);
+        }
+    }
+
+    /// As on a file system whose mounts are not recognised.
+    @Test
+    void deletingTheWitnessRecoversALogThatWasRefused() throws IOException {
+        LogDirs dirs = open();
+        dirs.runMarks().registered(1);
+        append(dirs);
+        dirs.flushAll();
+        Path segment = SegmentFiles.path(DATA.resolve("t-0"), 0, SegmentFiles.LOG);
+        byte[] fsynced = storage.readAll(segment);
+        append(dirs);
+        dirs.checkpoint();
+        storage.killProcess();
+        storage.overwrite(segment, fsynced);
+        LogDirs refusing = open();
+        refusing.runMarks().registered(2);
+        assertThatThrownBy(() -> append(refusing)).hasMessageContaining("delete " + RunMarks.WITNESS);
+        refusing.close(2);
+
+        storage.delete(DATA.resolve(RunMarks.WITNESS));
 
         try (LogDirs next = open()) {
             append(next);
