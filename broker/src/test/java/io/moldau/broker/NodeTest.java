@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.lifecycle.StartException;
+import io.moldau.testing.Await;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -428,5 +430,23 @@ class NodeTest {
                 .isInstanceOf(StartException.class)
                 .hasMessageContaining("No controller responded")
                 .hasMessageContaining("controller.quorum.voters");
+    }
+
+    @Test
+    void aNodeWithANewMetadataDirectoryRecordsItsFlushedTopics(@TempDir Path other) throws Exception {
+        try (TestNode node = TestNode.start(
+                        data, "metadata.log.dir", other.resolve("new").toString(), "moldau.durability", "flushed");
+                Admin admin = admin(node)) {
+            String id = admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1)))
+                    .topicId("orders")
+                    .get()
+                    .toString();
+
+            Await.until(
+                    "the topic to be listed",
+                    () -> Files.readAllLines(data.resolve("moldau-flushed-topics"))
+                            .contains(id));
+            assertThat(other.resolve("new/__cluster_metadata")).isNotEmptyDirectory();
+        }
     }
 }
