@@ -58,7 +58,9 @@ final class SurvivalChecker {
         for (SimulatedNode node : cluster.nodes()) {
             DiskCopy.of(node.disk()).files().forEach((path, bytes) -> {
                 String folder = path.getName(1).toString();
-                if (path.toString().endsWith(".log") && folder.startsWith("topic-") && !folder.endsWith("-delete")) {
+                // A discarded tail expires, and raises no hazard.
+                boolean stays = !folder.endsWith("-delete") && !folder.contains(".discarded");
+                if (path.toString().endsWith(".log") && folder.startsWith("topic-") && stays) {
                     String partition = folder.replaceFirst("\\..*", "");
                     Records.each(ByteBuffer.wrap(bytes), it -> stored.add(new Stored(partition, it.content())));
                 }

@@ -349,6 +349,9 @@ final class FollowerAppends {
                 (from == 0 || offset < view.localLogStartOffset()) && from < Math.min(endAtStart, view.logEndOffset());
         if (from < suspectUpTo || wholeEarlierLog) {
             partition.services.replication().truncations().keep(log, from, term);
+        } else if (from < view.logEndOffset() && term.leaderEpoch() > view.latestEpoch() + 1) {
+            // After an epoch without a leader, this one can have started on a snapshot that nothing exposed.
+            partition.services.replication().truncations().keepIfPossible(log, from);
         }
     }
 

@@ -88,6 +88,11 @@ public final class KeptRecords implements TruncationGuard {
         }
     }
 
+    @Override
+    public void keepIfPossible(PartitionLog log, long offset) {
+        logs.keepDiscarded(log, offset);
+    }
+
     private static boolean hasSpaceForSecondLog(PartitionLog log) {
         return log.view().sizeInBytes() <= log.space().state().usableBytes() / 2;
     }

@@ -1,52 +1,97 @@
 package io.moldau.log.dir;
 
+import io.moldau.common.TopicPartition;
+import io.moldau.log.PartitionLog;
 import io.moldau.log.recovery.DiscardedTail;
 import io.moldau.log.segment.LogSegment;
+import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.OutOfDescriptorsException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps what a recovery removes from a log in a folder of its own. Best effort: a log must open on a full disk too.
+/// Keeps the truncated ends of one directory's logs, which probably had no committed record, in folders that expire.
+/// Best effort, since a log must open and follow its leader on a full disk too. Thread-safe for different partitions.
 final class DiscardedTails {
 
     private static final Logger LOG = LoggerFactory.getLogger(DiscardedTails.class);
 
-    private DiscardedTails() {}
+    private final LogStorage storage;
+    private final Path logDir;
+    private final Consumer<Path> deleteLater;
 
-    /// @return whether the folder may exist now
+    DiscardedTails(LogStorage storage, Path logDir, Consumer<Path> deleteLater) {
+        this.storage = storage;
+        this.logDir = logDir;
+        this.deleteLater = deleteLater;
+    }
+
+    private interface Content {
+        void writeTo(Path folder) throws IOException;
+    }
+
+    /// For a recovery.
+    ///
     /// @throws OutOfDescriptorsException so that the recovery is repeated
-    static boolean keep(LogStorage storage, DiscardedTail tail, Path folder) throws OutOfDescriptorsException {
-        Path logDir = LogStorage.parent(folder);
+    void keep(TopicPartition partition, DiscardedTail tail, long nowMs) throws OutOfDescriptorsException {
         try {
-            if (!tail.mayHaveRecords()) {
-                return false;
+            if (tail.mayHaveRecords()) {
+                writeFolder(partition, tail.offset(), nowMs, folder -> move(tail, folder));
             }
-            if (tail.bytesToCopy() > storage.usableBytes(logDir) / 2) {
-                throw new IOException("the copy would take more than half of the free space");
-            }
-            storage.createDirectories(folder);
-            storage.syncDirectory(logDir);
-            if (tail.bytesToCopy() > 0) {
-                TruncatedCopies.copy(storage, tail.segment(), tail.position(), folder);
-            }
-            // Newest first, so that a kill leaves no gap in the log.
-            for (LogSegment segment : tail.later().reversed()) {
-                storage.rename(segment.path(), folder.resolve(segment.path().getFileName()));
-            }
-            storage.syncDirectory(folder);
-            LOG.warn("The truncated bytes are kept for a week offset={} folder={}", tail.offset(), folder);
-            return true;
         } catch (OutOfDescriptorsException e) {
             throw e;
         } catch (IOException e) {
-            LOG.warn(
-                    "The truncated bytes cannot be kept file={} reason={}",
-                    tail.segment().path(),
-                    e.getMessage());
-            return storage.exists(folder);
+            failed(partition, e);
         }
+    }
+
+    /// For a follower.
+    void keep(PartitionLog log, long offset, long nowMs) {
+        try (SegmentSet view = log.pinSegments()) {
+            if (view != null) {
+                var copies = new TruncatedCopies(storage);
+                writeFolder(
+                        log.topicPartition(),
+                        offset,
+                        nowMs,
+                        folder -> copies.copySegments(view.segments(), offset, folder));
+            }
+        } catch (IOException e) {
+            failed(log.topicPartition(), e);
+        }
+    }
+
+    private void move(DiscardedTail tail, Path folder) throws IOException {
+        if (tail.bytesToCopy() > 0) {
+            TruncatedCopies.checkSpace(storage, folder, tail.bytesToCopy());
+            TruncatedCopies.copy(storage, tail.segment(), tail.position(), folder);
+        }
+        // Newest first, so that a kill leaves no gap in the log.
+        for (LogSegment segment : tail.later().reversed()) {
+            storage.rename(segment.path(), folder.resolve(segment.path().getFileName()));
+        }
+    }
+
+    private void writeFolder(TopicPartition partition, long offset, long nowMs, Content content) throws IOException {
+        Path folder = logDir.resolve(LogDirectory.discardedName(partition, nowMs));
+        for (long laterMs = nowMs + 1; storage.existsOrThrow(folder); laterMs++) {
+            folder = logDir.resolve(LogDirectory.discardedName(partition, laterMs));
+        }
+        storage.createDirectories(folder);
+        try {
+            storage.syncDirectory(logDir);
+            content.writeTo(folder);
+            storage.syncDirectory(folder);
+            LOG.warn("A truncated tail is kept for a week partition={} offset={} folder={}", partition, offset, folder);
+        } finally {
+            deleteLater.accept(folder);
+        }
+    }
+
+    private static void failed(TopicPartition partition, IOException cause) {
+        LOG.warn("A truncated tail cannot be kept partition={} reason={}", partition, cause.getMessage());
     }
 }

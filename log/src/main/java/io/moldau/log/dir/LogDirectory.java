@@ -27,6 +27,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -48,7 +49,7 @@ final class LogDirectory implements LogJournal {
     private static final Pattern FUTURE = Pattern.compile("(.+)-(\\d{1,9})\\.[0-9a-f]{32}" + FUTURE_SUFFIX);
 
     // Strays in Kafka's eyes, which lets them lie.
-    private static final Pattern DAMAGED = Pattern.compile("(.+)\\.(?:damaged|discarded)([0-9a-f]{16})" + STRAY_SUFFIX);
+    private static final Pattern DAMAGED = Pattern.compile("(.+)\\.(damaged|discarded)([0-9a-f]{16})" + STRAY_SUFFIX);
     private static final long DAMAGED_KEPT_MS = TimeUnit.DAYS.toMillis(7);
 
     /// Told once when the directory fails.
@@ -61,7 +62,7 @@ final class LogDirectory implements LogJournal {
     private final FailureListener listener;
     private volatile LogDirState state;
     private final ConcurrentLinkedQueue<PartitionLog> rolled = new ConcurrentLinkedQueue<>();
-    private final List<Path> leftToDelete = new ArrayList<>();
+    private final Queue<Path> leftToDelete = new ConcurrentLinkedQueue<>();
     private final long previousBrokerEpoch;
     private final @Nullable Closeable lock;
     private final @Nullable LogDirJournal journal;
@@ -70,6 +71,7 @@ final class LogDirectory implements LogJournal {
     private final CleanerCheckpoint cleaned;
     private final DirectorySpace space;
     private final BadSectors badSectors;
+    private final DiscardedTails discarded;
     // A log announces only its first change after each save, so it counts as being written to until the next.
     private volatile boolean writtenSinceSave;
     private final AtomicBoolean writtenSinceAsked = new AtomicBoolean();
@@ -89,6 +91,7 @@ final class LogDirectory implements LogJournal {
         this.cleaned = cleaned;
         this.space = space;
         this.badSectors = new BadSectors(storage, path);
+        this.discarded = new DiscardedTails(storage, path, this.leftToDelete::add);
         this.storage = storage;
         this.path = path;
         this.listener = listener;
@@ -300,12 +303,11 @@ final class LogDirectory implements LogJournal {
 
     @Override
     public void beforeDiscarding(TopicPartition partition, DiscardedTail tail, long nowMs) throws IOException {
-        Path folder = path.resolve(named(partition, "discarded" + HexFormat.of().toHexDigits(nowMs), STRAY_SUFFIX));
-        if (DiscardedTails.keep(storage, tail, folder)) {
-            synchronized (this) {
-                leftToDelete.add(folder);
-            }
-        }
+        discarded.keep(partition, tail, nowMs);
+    }
+
+    DiscardedTails discarded() {
+        return discarded;
     }
 
     @Override
@@ -592,11 +594,10 @@ final class LogDirectory implements LogJournal {
         }
     }
 
-    /// Directories whose deletion an earlier run did not finish, and those that a recovery has created; each only once.
-    synchronized List<Path> takeLeftToDelete() {
-        var taken = List.copyOf(leftToDelete);
-        leftToDelete.clear();
-        return taken;
+    /// The next folder whose deletion is not scheduled yet: one that an earlier run left, or a discarded tail.
+    @Nullable
+    Path pollLeftToDelete() {
+        return leftToDelete.poll();
     }
 
     // ---- the end
@@ -716,6 +717,10 @@ final class LogDirectory implements LogJournal {
         return named(partition, "damaged" + HexFormat.of().toHexDigits(nowMs), STRAY_SUFFIX);
     }
 
+    static String discardedName(TopicPartition partition, long nowMs) {
+        return named(partition, "discarded" + HexFormat.of().toHexDigits(nowMs), STRAY_SUFFIX);
+    }
+
     /// Copies of corrupt logs and of truncated records have the same suffix, and reports of their own.
     static boolean isStray(String name) {
         return name.endsWith(STRAY_SUFFIX)
@@ -726,13 +731,15 @@ final class LogDirectory implements LogJournal {
 
     static boolean isDamagedCopyOf(Path path, TopicPartition partition) {
         var matcher = DAMAGED.matcher(String.valueOf(path.getFileName()));
-        return matcher.matches() && matcher.group(1).equals(partition.toString());
+        return matcher.matches()
+                && matcher.group(1).equals(partition.toString())
+                && matcher.group(2).equals("damaged");
     }
 
     /// When a directory goes that is no partition's any more: at once, unless it was kept because it was damaged.
     static long deleteAtMs(Path path, long nowMs) {
         var matcher = DAMAGED.matcher(String.valueOf(path.getFileName()));
-        return matcher.matches() ? HexFormat.fromHexDigitsToLong(matcher.group(2)) + DAMAGED_KEPT_MS : nowMs;
+        return matcher.matches() ? HexFormat.fromHexDigitsToLong(matcher.group(3)) + DAMAGED_KEPT_MS : nowMs;
     }
 
     private static String uniqueName(TopicPartition partition, Uuid unique, String ending) {

@@ -261,7 +261,7 @@ public final class LogDirs implements AutoCloseable {
     }
 
     private void scheduleDeletions(LogDirectory directory) {
-        for (var path : directory.takeLeftToDelete()) {
+        for (Path path = directory.pollLeftToDelete(); path != null; path = directory.pollLeftToDelete()) {
             if (CorruptLog.isName(String.valueOf(path.getFileName()))) {
                 corruptLogs.found(path, directory);
             } else {
@@ -537,6 +537,13 @@ public final class LogDirs implements AutoCloseable {
         if (setAsideCorrupt(partition) instanceof CorruptLog corrupt) {
             corruptLogs.release(corrupt);
         }
+    }
+
+    /// Copies the log's records from that offset on to a folder that is deleted after a week. A failure is logged.
+    public void keepDiscarded(PartitionLog log, long offset) {
+        directoryAt(log.logDir())
+                .discarded()
+                .keep(log, offset, environment.time().milliseconds());
     }
 
     /// The logs that [#setAsideCorrupt] has set aside, also in earlier runs.

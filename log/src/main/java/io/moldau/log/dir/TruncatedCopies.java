@@ -81,7 +81,7 @@ public final class TruncatedCopies {
         return copy;
     }
 
-    private void copySegments(List<LogSegment> all, long offset, Path folder) throws IOException {
+    void copySegments(List<LogSegment> all, long offset, Path folder) throws IOException {
         int first = 0;
         while (first + 1 < all.size() && all.get(first + 1).baseOffset() <= offset) {
             first++;
@@ -91,11 +91,7 @@ public final class TruncatedCopies {
         int from = Math.max(
                 0, segments.getFirst().positionOf(offset, segments.getFirst().sizeInBytes(), buffer));
         long bytes = segments.stream().mapToLong(LogSegment::sizeInBytes).sum() - from;
-        long usable = storage.usableBytes(folder);
-        if (bytes > usable / 2) {
-            throw new IOException(
-                    "the copy needs " + bytes + " bytes, more than half of the " + usable + " that are free");
-        }
+        checkSpace(storage, folder, bytes);
         for (LogSegment segment : segments) {
             copy(storage, segment, from, folder);
             from = 0;
@@ -115,6 +111,14 @@ public final class TruncatedCopies {
                 target.write(buffer.flip(), at - from);
             }
             target.force();
+        }
+    }
+
+    static void checkSpace(LogStorage storage, Path folder, long bytes) throws IOException {
+        long usable = storage.usableBytes(folder);
+        if (bytes > usable / 2) {
+            throw new IOException(
+                    "the copy needs " + bytes + " bytes, more than half of the " + usable + " that are free");
         }
     }
 }

@@ -95,7 +95,7 @@ class DiscardedTailsTest {
         storage.capacity(storage.totalBytes(DATA) - storage.usableBytes(DATA) + batchBytes);
 
         assertThat(open().getOrCreate(PARTITION, CONFIG).logEndOffset()).isEqualTo(1);
-        assertThat(kept()).isEmpty();
+        assertThat(kept()).flatMap(storage::list).isEmpty();
     }
 
     private void writeAndLosePower(int batches) throws IOException {

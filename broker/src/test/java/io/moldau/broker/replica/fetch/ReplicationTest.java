@@ -20,6 +20,7 @@ import io.moldau.testing.Seeds;
 import io.moldau.wire.protocol.BufferRecords;
 import io.moldau.wire.protocol.RecordBytes;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Replicas that follow each other: what is acknowledged stays, logs agree, the ISR is what it says.
 class ReplicationTest {
@@ -646,6 +648,34 @@ class ReplicationTest {
         assertThat(broker(1).values()).containsExactly("m1");
         assertThat(copies(1)).isEmpty();
         assertThat(broker(1).hazards.all()).isEmpty();
+    }
+
+    /// Broker 1 has committed "m2", and a kill has lost that high watermark.
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aTailAboveTheStoredHighWatermarkIsKeptUnlessTheLeaderTookOverDirectly(boolean directly) throws IOException {
+        onlyTheFirstBrokerHasACommittedRecord();
+        broker(1).crash(false);
+        if (!directly) {
+            cluster.lead(-1, List.of());
+        }
+        theSecondBrokerLeads();
+
+        broker(1).restart();
+        cluster.pass(3000);
+
+        assertThat(broker(1).values()).containsExactly("m1");
+        assertThat(broker(1).hazards.all()).isEmpty();
+        var kept = new ArrayList<String>();
+        for (String name : broker(1).storage.list(Path.of("/data"))) {
+            if (name.startsWith("t-0.discarded")) {
+                broker(1)
+                        .storage
+                        .files(Path.of("/data", name))
+                        .forEach((_, bytes) -> kept.add(new String(bytes, StandardCharsets.ISO_8859_1)));
+            }
+        }
+        assertThat(kept).hasSize(directly ? 0 : 1).allMatch(it -> it.contains("m2") && !it.contains("m1"));
     }
 
     @Test
