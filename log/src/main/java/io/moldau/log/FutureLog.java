@@ -16,6 +16,7 @@ import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.storage.CorruptLogException;
 import io.moldau.log.storage.DerivedFiles;
+import io.moldau.log.storage.DescriptorReserve;
 import io.moldau.log.storage.DiskException;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.OutOfDescriptorsException;
@@ -593,13 +594,17 @@ public final class FutureLog {
         if (!prepared || !fewIsLeft(segments)) {
             return null;
         }
-        if (!segments.isEmpty()) {
-            copy(segments, Integer.MAX_VALUE, ByteBuffer.allocate(MOST_UNDER_LOCK));
-            var last = partOf(segments.getLast());
-            cutOff(last);
-            copyAborted(last, Long.MAX_VALUE);
+        try {
+            if (!segments.isEmpty()) {
+                copy(segments, Integer.MAX_VALUE, ByteBuffer.allocate(MOST_UNDER_LOCK));
+                var last = partOf(segments.getLast());
+                cutOff(last);
+                copyAborted(last, Long.MAX_VALUE);
+            }
+            copySnapshot(demands.newestSnapshot());
+        } catch (OutOfDescriptorsException e) {
+            throw e.asApiException();
         }
-        copySnapshot(demands.newestSnapshot());
         onTarget(() -> {
             OffsetFile.copyAll(storage, log.directory(), directory);
             SkippedRangeFile.save(storage, directory, producers);
@@ -611,7 +616,7 @@ public final class FutureLog {
                 storage.syncDirectory(directory);
             }
         });
-        commit(summary);
+        DescriptorReserve.runWith(() -> commit(summary));
         var copies = segments.stream()
                 .map(segment -> Objects.requireNonNull(parts.get(segment)).copy)
                 .toList();

@@ -13,6 +13,7 @@ import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.space.DirectorySpace;
 import io.moldau.log.storage.CorruptLogException;
 import io.moldau.log.storage.DerivedFiles;
+import io.moldau.log.storage.DescriptorReserve;
 import io.moldau.log.storage.DiskException;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.OutOfDescriptorsException;
@@ -451,7 +452,7 @@ final class LogHome {
         }
         var target = from.logDir().resolve(newName);
         storage.rename(from.directory(), target);
-        storage.syncDirectory(from.logDir());
+        DescriptorReserve.runWith(() -> storage.syncDirectory(from.logDir()));
         place = new Place(from.logDir(), target, from.journal());
         return target;
     }

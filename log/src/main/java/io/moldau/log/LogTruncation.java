@@ -8,6 +8,7 @@ import io.moldau.log.scrub.SegmentCheck;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.space.SpaceLevel;
 import io.moldau.log.storage.CorruptLogException;
+import io.moldau.log.storage.DescriptorReserve;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,9 +71,9 @@ final class LogTruncation {
             long end = endAfterTruncation(offset, view.localLogStartOffset());
             beforeCut(end);
             if (end <= view.localLogStartOffset()) {
-                startAgain(end, snapshotAtStart(end));
+                DescriptorReserve.runWith(() -> startAgain(end, snapshotAtStart(end)));
             } else {
-                cut(end);
+                DescriptorReserve.runWith(() -> cut(end));
             }
         } catch (IOException e) {
             throw home.failed(e);
@@ -199,7 +200,7 @@ final class LogTruncation {
                 // Durable first: after a crash the empty log must not lack its open transactions.
                 home.prepare(() -> environment.storage().replace(home.snapshot(offset), producerSnapshot, true));
             }
-            startAgain(offset, producerSnapshot);
+            DescriptorReserve.runWith(() -> startAgain(offset, producerSnapshot));
         } catch (IOException e) {
             throw home.failed(e);
         } finally {
@@ -250,10 +251,12 @@ final class LogTruncation {
     void beginBeforeLogStart(long baseOffset, long nowMs) throws IOException {
         // The journal's digest names the segment that is replaced here.
         home.beforeTruncation(baseOffset);
-        doomAll(content.state().segments());
-        var segment = home.createSegment(baseOffset, nowMs);
-        home.sync();
-        content.publishSegments(new LogSegment[] {segment});
+        DescriptorReserve.runWith(() -> {
+            doomAll(content.state().segments());
+            var segment = home.createSegment(baseOffset, nowMs);
+            home.sync();
+            content.publishSegments(new LogSegment[] {segment});
+        });
     }
 
     // ---- from the start

@@ -7,6 +7,7 @@ import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.storage.CorruptLogException;
+import io.moldau.log.storage.DescriptorReserve;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -178,7 +179,7 @@ final class SegmentReplacement {
                 content.unlock();
             }
             // Before other files get names that sort before these: the next start must not take this for unfinished.
-            home.sync();
+            DescriptorReserve.runWith(home::sync);
             return true;
         } catch (IOException e) {
             if (home.isRetired() || content.isCausedByRename(e, place)) {

@@ -9,6 +9,7 @@ import io.moldau.log.FutureLog;
 import io.moldau.log.LogEnvironment;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.segment.LogSegment;
+import io.moldau.log.storage.DescriptorReserve;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -208,7 +209,7 @@ public final class LogDirMoves {
             if (storage.existsOrThrow(vacated.directory())) {
                 var renamed = owner.path().resolve(LogDirectory.deletionName(partition, Uuid.random(random)));
                 storage.rename(vacated.directory(), renamed);
-                storage.syncDirectory(owner.path());
+                DescriptorReserve.runWith(() -> storage.syncDirectory(owner.path()));
                 vacated.segments().forEach(segment -> segment.movedTo(renamed));
                 directories.doom(renamed, owner, log.config().fileDeleteDelayMs());
             }

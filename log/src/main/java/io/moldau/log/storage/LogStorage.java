@@ -53,7 +53,8 @@ public interface LogStorage {
     /// The names in a directory, sorted; none if there is no such directory.
     List<String> list(Path directory) throws IOException;
 
-    /// Opens a directory and closes it again, to learn whether a descriptor is available.
+    /// Opens a directory and closes it again, to learn whether a descriptor is available beyond a full
+    /// [DescriptorReserve]. Must not be called with access to that reserve.
     default void probe(Path directory) throws IOException {
         list(directory);
     }

@@ -117,7 +117,7 @@ public final class NioLogStorage implements LogStorage {
 
     @Override
     public void probe(Path directory) throws IOException {
-        files.withDescriptor(directory, () -> Files.newDirectoryStream(directory))
+        files.withFullReserve(directory, () -> Files.newDirectoryStream(directory))
                 .close();
     }
 

@@ -50,12 +50,14 @@ public final class OpenFiles {
         static final OpenFiles FILES = new OpenFiles(
                 DescriptorBudget.ofProcess(),
                 task -> Thread.ofPlatform().name("moldau-file-closer").daemon().start(task),
-                Duration.ofSeconds(30));
+                Duration.ofSeconds(30),
+                new DescriptorReserve(DescriptorReserve.SIZE));
     }
 
     private final DescriptorBudget budget;
     private final Executor closers;
     private final long retries;
+    private final DescriptorReserve reserve;
     private final FileNames names = new FileNames();
     private final LinkedHashSet<ReopenableFile> open = new LinkedHashSet<>();
     private final AtomicInteger runningClosers = new AtomicInteger();
@@ -67,6 +69,11 @@ public final class OpenFiles {
     /// @param closers runs tasks that wait for the disk
     /// @param patience how long a thread that may wait does so when the system has no descriptor
     public OpenFiles(DescriptorBudget budget, Executor closers, Duration patience) {
+        this(budget, closers, patience, new DescriptorReserve(0));
+    }
+
+    OpenFiles(DescriptorBudget budget, Executor closers, Duration patience, DescriptorReserve reserve) {
+        this.reserve = reserve;
         this.budget = budget;
         this.closers = closers;
         this.retries = patience.toNanos() / RETRY_NANOS;
@@ -131,7 +138,7 @@ public final class OpenFiles {
                     throw e;
                 }
                 boolean mayWait = !EventLoopThreads.isCurrent();
-                boolean freed = closeOne(mayWait);
+                boolean freed = closeOne(mayWait) || reserve.releaseOne();
                 extraToClose.set(CLOSE_AFTER_SYSTEM_REFUSAL);
                 startCloserIfNeeded();
                 if (!freed) {
@@ -142,6 +149,14 @@ public final class OpenFiles {
                 }
             }
         }
+    }
+
+    /// As [#withDescriptor], but free descriptors go to the reserve first.
+    <T> T withFullReserve(Path path, Step<T> step) throws IOException {
+        return withDescriptor(path, () -> {
+            reserve.refill();
+            return step.run();
+        });
     }
 
     private static void pause(Path path) throws InterruptedIOException {
