@@ -57,7 +57,29 @@ final class DuplicateLogs {
                 && holdsOnceOpen(other, current, () -> hasLaterRecords(other, current))) {
             return new Choice(other, current, Evidence.RECORDS);
         }
+        if (byHistory.evidence() != Evidence.RUN_MARKS
+                && areOfTwoTopics(current, other)
+                && hasFolder(other)
+                && hasMoreSpace(other, current)) {
+            // The metadata corrects a wrong choice, but only if the chosen log's disk has the space to rename it.
+            return new Choice(other, current, Evidence.NONE);
+        }
         return byHistory;
+    }
+
+    static boolean areOfTwoTopics(PartitionLog first, PartitionLog second) {
+        return !first.topicId().equals(Uuid.ZERO)
+                && !second.topicId().equals(Uuid.ZERO)
+                && !first.topicId().equals(second.topicId());
+    }
+
+    private boolean hasMoreSpace(PartitionLog log, PartitionLog other) {
+        try {
+            return storage.usableBytes(log.logDir()) > storage.usableBytes(other.logDir());
+        } catch (IOException e) {
+            LOG.warn("The free disk space of a log is unknown partition={}", log.topicPartition(), e);
+            return false;
+        }
     }
 
     private static boolean hasLaterRecords(PartitionLog log, PartitionLog other) {

@@ -64,7 +64,7 @@ final class FoundLogs {
             // Its later records may be ones that the other log had truncated, so it is not known to be complete.
             missingFolders.add(idOf(log));
         }
-        if (hasTopicId(first) && hasTopicId(log) && !first.topicId().equals(log.topicId())) {
+        if (DuplicateLogs.areOfTwoTopics(first, log)) {
             displaced.add(choice.other());
         } else {
             retireOther(choice);

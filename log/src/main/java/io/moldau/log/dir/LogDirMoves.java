@@ -84,11 +84,18 @@ public final class LogDirMoves {
                 storage.rename(path, kept);
             } else if (log.logDir().equals(directory.path())
                     || isOfAnotherTopic(path, log)
+                    || isNameTaken(log, directory)
                     || copies.putIfAbsent(partition, new FutureLog(log, storage, directory.path(), directory, path))
                             != null) {
                 discard(path, partition, directory);
             }
         }
+    }
+
+    /// A full disk can keep a deleted topic's log from getting its name in the trash.
+    private static boolean isNameTaken(PartitionLog log, LogDirectory target) {
+        var entry = target.summary(log);
+        return entry != null && !entry.topicId().equals(log.topicId());
     }
 
     /// Where no topic is named, a crash came before it was: the copy's bytes are compared with
@@ -144,6 +151,12 @@ public final class LogDirMoves {
         }
         var directory = directories.at(target);
         directory.checkOnline();
+        if (isNameTaken(log, directory)) {
+            throw new ApiException(
+                    Errors.KAFKA_STORAGE_ERROR,
+                    "Log directory '" + target + "' still has the log " + partition
+                            + " of a deleted topic. Free disk space there and retry.");
+        }
         var path = target.resolve(LogDirectory.futureName(partition, Uuid.random(random)));
         var copy = new FutureLog(log, storage, target, directory, path);
         try {

@@ -69,6 +69,7 @@ public final class LogMaintenance {
         }
         if (nowMs >= nextSaveMs) {
             nextSaveMs = Durations.afterMs(nowMs, config.checkpointIntervalMs());
+            attempt(dirs.trash()::retryDisplaced);
             attempt(dirs::saveChanged);
         }
         if (nowMs >= nextOffsetCheckpointMs) {

@@ -12,7 +12,6 @@ import io.moldau.log.storage.StorageException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -48,6 +47,9 @@ public final class LogTrash {
     private final Map<TopicPartition, PartitionLog> trashed = new ConcurrentHashMap<>();
     /// Logs that belong here and still have their topic's name, because the disk was full.
     private final Set<TopicPartition> unmoved = ConcurrentHashMap.newKeySet();
+    /// The keys of [#trashed] whose folder still has its topic's name, with that name. The disk was full, and a log in
+    /// another directory had the same name.
+    private final Map<TopicPartition, TopicPartition> displaced = new ConcurrentHashMap<>();
 
     /// @param untouched settings under which nothing is deleted from a log
     LogTrash(Owner owner, LogEnvironment environment, LogConfig untouched, Map<TopicPartition, PartitionLog> live) {
@@ -69,19 +71,44 @@ public final class LogTrash {
 
     /// Takes a log that was found on disk under the name of another topic's log.
     ///
-    /// @return the log with its old name if the trash already has one of that partition, or the disk is full
+    /// @return the log with its old name if the trash has one of that partition, or its directory is offline
     synchronized @Nullable PartitionLog addDisplaced(PartitionLog log) {
         var name = TrashNames.of(log.topicId(), log.topicPartition().partition());
         if (trashed.containsKey(name)) {
             return log;
         }
-        var displaced = new HashMap<>(Map.of(log.topicPartition(), log));
+        trashed.put(name, log);
+        displaced.put(name, log.topicPartition());
         try {
-            rename(log, displaced, name, trashed, untouched);
+            moveDisplaced(name);
         } catch (ApiException | StorageException e) {
             LOG.warn("A log cannot be moved to the trash partition={} reason={}", log.topicPartition(), e.getMessage());
         }
-        return displaced.get(log.topicPartition());
+        return owner.at(log.logDir()).isOnline() ? null : remove(name);
+    }
+
+    /// Repeats the renames that [#addDisplaced] could not make.
+    void retryDisplaced() {
+        for (var name : displaced.keySet()) {
+            try {
+                moveDisplaced(name);
+            } catch (ApiException e) {
+                LOG.debug("Moving a log to the trash is postponed partition={} reason={}", name, e.getMessage());
+            }
+        }
+    }
+
+    private synchronized void moveDisplaced(TopicPartition name) {
+        var log = trashed.get(name);
+        if (log != null && displaced.containsKey(name) && owner.at(log.logDir()).isOnline()) {
+            rename(log, trashed, name, trashed, name, untouched);
+        }
+        displaced.remove(name);
+    }
+
+    private @Nullable PartitionLog remove(TopicPartition name) {
+        displaced.remove(name);
+        return trashed.remove(name);
     }
 
     /// A live view.
@@ -124,7 +151,7 @@ public final class LogTrash {
         // From a directory that was missing while the topic was last undeleted.
         setAside(name);
         try {
-            rename(log, live, name, trashed, untouched);
+            rename(log, live, partition, trashed, name, untouched);
         } catch (ApiException e) {
             unmoved.add(partition);
             throw e;
@@ -142,6 +169,7 @@ public final class LogTrash {
     void prepare(TopicIdPartition partition, LogConfig config) {
         // Other partitions must not wait for the fsyncs of a deletion.
         if (!unmoved.isEmpty()
+                || !displaced.isEmpty()
                 || (!trashed.isEmpty()
                         && trashed.containsKey(TrashNames.of(partition.topicId(), partition.partition())))) {
             restore(partition, config);
@@ -161,12 +189,16 @@ public final class LogTrash {
             }
         }
         var name = TrashNames.of(partition.topicId(), partition.partition());
+        var occupant = live.get(partition.topicPartition());
+        boolean isLive = occupant != null && occupant.topicId().equals(partition.topicId());
+        if (!isLive) {
+            moveDisplacedBeforeUse(name, partition.topicPartition());
+        }
         var log = trashed.get(name);
         if (log == null) {
             return;
         }
-        var occupant = live.get(partition.topicPartition());
-        if (occupant != null && occupant.topicId().equals(partition.topicId())) {
+        if (isLive) {
             LOG.warn("A partition also has a log in the trash, which is set aside partition={}", partition);
             setAside(name);
             return;
@@ -176,32 +208,57 @@ public final class LogTrash {
             owner.setFilesAside(occupant);
             live.remove(partition.topicPartition());
         }
-        rename(log, trashed, partition.topicPartition(), live, config);
+        if (displaced.containsKey(name)) {
+            live.put(partition.topicPartition(), log);
+            remove(name);
+        } else {
+            rename(log, trashed, name, live, partition.topicPartition(), config);
+        }
         environment.watchList().add(partition.topicPartition());
+    }
+
+    /// Frees the folder that a log is about to get. A new log may be placed in any directory.
+    private void moveDisplacedBeforeUse(TopicPartition name, TopicPartition wanted) {
+        if (!wanted.equals(displaced.get(name))) {
+            // A start can finish only a rename to or from a name of the trash.
+            moveDisplaced(name);
+        }
+        var returning = trashed.get(name);
+        displaced.forEach((other, folder) -> {
+            if (folder.equals(wanted)
+                    && !other.equals(name)
+                    && trashed.get(other) instanceof PartitionLog log
+                    && (returning == null || returning.logDir().equals(log.logDir()))) {
+                moveDisplaced(other);
+            }
+        });
     }
 
     private void rename(
             PartitionLog log,
             Map<TopicPartition, PartitionLog> from,
-            TopicPartition name,
+            TopicPartition key,
             Map<TopicPartition, PartitionLog> to,
+            TopicPartition name,
             LogConfig config) {
         var directory = owner.at(log.logDir());
         directory.checkOnline();
         if (!log.hasFiles()) {
             owner.deleteFiles(log);
-            from.remove(log.topicPartition());
+            from.remove(key);
             return;
         }
         var summary = close(log);
         try {
             var renamed = directory.rename(log, summary, name);
-            from.remove(log.topicPartition());
+            if (!key.equals(name)) {
+                from.remove(key);
+            }
             to.put(name, at(directory, new TopicIdPartition(log.topicId(), name), config, renamed));
         } catch (ApiException e) {
             // Nothing was renamed, but the log is closed.
             var identity = new TopicIdPartition(log.topicId(), log.topicPartition());
-            from.put(log.topicPartition(), at(directory, identity, untouched, directory.summary(log)));
+            from.put(key, at(directory, identity, untouched, directory.summary(log)));
             throw e;
         }
     }
@@ -229,7 +286,7 @@ public final class LogTrash {
         var log = trashed.get(name);
         if (log != null) {
             owner.deleteFiles(log);
-            trashed.remove(name);
+            remove(name);
         }
         for (var partition : unmoved) {
             var left = live.get(partition);
@@ -248,11 +305,12 @@ public final class LogTrash {
         var log = trashed.get(name);
         if (log != null) {
             owner.setFilesAside(log);
-            trashed.remove(name);
+            remove(name);
         }
     }
 
     void clear() {
         trashed.clear();
+        displaced.clear();
     }
 }

@@ -22,6 +22,7 @@ import io.moldau.testing.MockTime;
 import io.moldau.testing.StagesFaults;
 import io.moldau.wire.record.BatchBuilder;
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -405,17 +406,109 @@ class TwoDirectoriesTest {
     }
 
     @Test
-    void aDeletedTopicThatAFullDiskKeepsOutOfTheTrashIsReportedAsMissing() throws IOException {
-        var deleted = new TopicIdPartition(topicId, new TopicPartition("topic", 0));
+    void anUndeleteWaitsForALogThatAFullDiskKeepsOutOfTheTrash() throws IOException {
+        var deleted = returnFullWithADeletedTopic();
+
+        assertThatThrownBy(() -> dirs.getOrCreate(deleted, CONFIG)).isInstanceOf(ApiException.class);
+        assertThat(dirs.strays().getOrDefault(FIRST, List.of())).isEmpty();
+        assertThat(dirs.missingFolders()).isEmpty();
+        disk.capacity(Long.MAX_VALUE);
+
+        assertBothTopicsAreComplete(deleted);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLogThatWaitsForTheTrashSurvivesARestart(boolean stillFull) throws IOException {
+        var deleted = returnFullWithADeletedTopic();
+        disk.capacity(Long.MAX_VALUE);
+        dirs.runMarks().registered(7);
+        dirs.close();
+
+        dirs = open(stillFull ? fullAfterOpening() : disk);
+        if (stillFull) {
+            assertThat(dirs.logs()).singleElement().returns(topicId, PartitionLog::topicId);
+            disk.capacity(Long.MAX_VALUE);
+        } else {
+            // As the broker does, if the deleted topic's log has kept the name.
+            dirs.trash().add(new TopicPartition("topic", 0));
+        }
+
+        assertBothTopicsAreComplete(deleted);
+    }
+
+    @Test
+    void aLogThatWaitsForTheTrashNeedsNoSpaceToReturnUnderItsName() throws IOException {
+        var deleted = new TopicIdPartition(returnFullWithADeletedTopic().topicId(), new TopicPartition("topic", 0));
+        disk.capacity(Long.MAX_VALUE);
+        dirs.trash().add(deleted.topicPartition());
+        leaveFree(0);
+
+        assertThat(LogFixture.records(dirs.getOrCreate(deleted, CONFIG))).hasSize(1);
+        assertThat(dirs.trash().topicIds().values()).containsExactly(topicId);
+    }
+
+    @Test
+    void aNewLogDoesNotTakeTheFolderOfOneThatWaitsForTheTrash() throws IOException {
+        var deleted = returnFullWithADeletedTopic();
+        disk.capacity(Long.MAX_VALUE);
+        dirs.delete(new TopicPartition("topic", 0));
+        topicId = new Uuid(5, 6);
+
+        append(0, FIRST);
+        append(0, FIRST);
+
+        assertBothTopicsAreComplete(deleted);
+    }
+
+    @Test
+    void aMoveIsRefusedUntilMaintenanceHasMovedTheOldLogToTheTrash() throws IOException {
+        var deleted = returnFullWithADeletedTopic();
+        disk.capacity(Long.MAX_VALUE);
+        PartitionLog log = dirs.logs().iterator().next();
+        assertThatThrownBy(() -> dirs.moves().begin(log, FIRST)).isInstanceOf(ApiException.class);
+
+        time.advanceMillis(LogDirsConfig.defaults(new Random(1)).checkpointIntervalMs());
+        dirs.runMaintenance(time.milliseconds());
+
+        assertThat(dirs.moves().begin(log, FIRST)).isNotNull();
+        assertBothTopicsAreComplete(deleted);
+    }
+
+    @Test
+    void aLogThatWaitsForTheTrashCanBePurged() throws IOException {
+        var deleted = returnFullWithADeletedTopic();
+        disk.capacity(Long.MAX_VALUE);
+
+        dirs.trash().purge(TrashNames.of(deleted.topicId(), 0));
+        dirs.close();
+
+        assertThat(open().withTrash()).singleElement().returns(topicId, PartitionLog::topicId);
+        assertThat(disk.list(FIRST)).noneMatch(LogDirectory::isStray);
+    }
+
+    /// The deleted topic has one record in the first directory, and its successor two in the second.
+    ///
+    /// @return the deleted partition under another name
+    private TopicIdPartition returnFullWithADeletedTopic() throws IOException {
+        var deleted = new TopicIdPartition(topicId, new TopicPartition("old", 0));
         runWithoutTheFirstDirectory();
         topicId = new Uuid(3, 4);
         append(0, SECOND);
+        append(0, SECOND);
         dirs.close();
-
         dirs = open(fullAfterOpening());
+        return deleted;
+    }
 
-        assertThat(dirs.strays().get(FIRST)).hasSize(1);
-        assertThat(dirs.missingFolders()).containsExactly(deleted);
+    private void assertBothTopicsAreComplete(TopicIdPartition deleted) throws IOException {
+        var successor = new TopicIdPartition(topicId, new TopicPartition("topic", 0));
+        for (int run = 0; run < 2; run++) {
+            assertThat(LogFixture.records(dirs.getOrCreate(deleted, CONFIG))).hasSize(1);
+            assertThat(LogFixture.records(dirs.getOrCreate(successor, CONFIG))).hasSize(2);
+            disk.killProcess();
+            dirs = open();
+        }
     }
 
     /// The older log may be of a deleted topic, or of the same one. From the trash it would replace the newer log.
@@ -457,13 +550,23 @@ class TwoDirectoriesTest {
     }
 
     private LogStorage fullAfterOpening() {
+        var filled = new AtomicBoolean();
         return (LogStorage) Proxy.newProxyInstance(
                 LogStorage.class.getClassLoader(), new Class<?>[] {LogStorage.class}, (_, method, arguments) -> {
                     // Both directories have written their own files by then.
-                    if (method.getName().equals("exists") && arguments[0].equals(SECOND.resolve("topic-0"))) {
+                    if (method.getName().equals("exists")
+                            && arguments[0].equals(SECOND.resolve("topic-0"))
+                            && !filled.getAndSet(true)) {
                         leaveFree(0);
                     }
-                    return method.invoke(disk, arguments);
+                    if (method.getName().equals("usableBytes") && arguments[0].equals(SECOND)) {
+                        return Long.MAX_VALUE;
+                    }
+                    try {
+                        return method.invoke(disk, arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
                 });
     }
 
