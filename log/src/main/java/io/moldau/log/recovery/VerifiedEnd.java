@@ -34,7 +34,7 @@ final class VerifiedEnd {
 
     /// The end offset of a log that was closed cleanly, -1 if its last segment does not end with a whole batch.
     long ofCleanLog() throws IOException {
-        segment.loadIndexes(scratch);
+        segment.loadIndexesForAppends(scratch);
         var header = segment.headers(scratch);
         int position = segment.lastIndexedPosition();
         long end = segment.baseOffset();

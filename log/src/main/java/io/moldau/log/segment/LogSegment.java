@@ -384,6 +384,7 @@ public final class LogSegment {
         if (position < size) {
             truncateToPosition(position, endOffset, scratch);
         }
+        indexer.recoverMaxTimestamp(size);
     }
 
     /// The first part of [#truncateAt]. If it finds an index corrupt, the segment is unchanged.
@@ -413,6 +414,12 @@ public final class LogSegment {
     /// @return whether they had to be built
     public boolean loadIndexes(ByteBuffer scratch) throws IOException {
         return indexer.loadIndexes(scratch);
+    }
+
+    /// [#loadIndexes] for the active segment. Also checks whether the time index has lost its end.
+    public void loadIndexesForAppends(ByteBuffer scratch) throws IOException {
+        indexer.loadIndexes(scratch);
+        indexer.recoverMaxTimestamp(size);
     }
 
     /// Loads them for look-ups up to this offset, and leaves the batches behind it unread. [#rewindIndexes] or
@@ -463,6 +470,7 @@ public final class LogSegment {
     public void rewindIndexes(int position, long offset, ByteBuffer scratch) throws IOException {
         indexes().truncate(position, offset);
         indexer.restoreAppendState(position, offset, true, scratch);
+        indexer.recoverMaxTimestamp(position);
     }
 
     // ---- looking up

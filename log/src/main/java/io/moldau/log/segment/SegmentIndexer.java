@@ -26,6 +26,8 @@ final class SegmentIndexer {
     private static final int REBUILD_ABOVE = 1 << 20;
     private static final int STEP_BACK_BYTES = 32 << 10;
     private static final int LOST_ENTRY_SEARCH_BYTES = 1 << 20;
+    // Less, because a start can open thousands of logs.
+    private static final int OPENING_SEARCH_BYTES = 64 << 10;
     private static final long NOT_PEEKED = Long.MIN_VALUE;
 
     private final LogSegment segment;
@@ -458,24 +460,46 @@ final class SegmentIndexer {
         long indexed = peekMaxTimestamp();
         long unindexed = unindexedTimestamp;
         if (unindexed == NOT_PEEKED) {
-            unindexed = findTimestampAbove(indexed, size);
+            var newest = findUnindexed(indexed, size, expectedEnd, LOST_ENTRY_SEARCH_BYTES);
+            unindexed = newest == null || newest.key() == indexed ? -1 : newest.key();
             unindexedTimestamp = unindexed;
         }
         return Math.max(indexed, unindexed);
     }
 
+    /// Precedes appends to the first `end` bytes. If the time index has lost its end, new entries could be too low, and
+    /// nothing but a scrub would notice that.
+    void recoverMaxTimestamp(int end) throws IOException {
+        // Otherwise restoreAppendState has read all batches after the last time entry.
+        if (indexes.times.count() > 0 && indexes.times.lastValue() < indexes.offsets.lastKey()) {
+            var newest = findUnindexed(maxTimestamp, end, nextOffset, OPENING_SEARCH_BYTES);
+            if (newest != null) {
+                offsetOfMaxTimestamp = baseOffset + newest.value();
+                maxTimestamp = newest.key();
+            }
+        }
+    }
+
     /// The last entry of an intact index can be anywhere if timestamps are unordered, and a look-up must not read whole
-    /// segments for that. So the search ends early unless it finds a newer batch, and leaves the rest to the scrub.
-    private long findTimestampAbove(long indexed, int size) throws IOException {
-        long found = -1;
+    /// segments for that. So the search ends early unless a batch is newer than that entry, and leaves the rest
+    /// to the scrub.
+    ///
+    /// @param known the greatest timestamp that is known so far
+    /// @return the time entry that is missing at the end of the index, null if none was found
+    private SparseIndex.@Nullable Entry findUnindexed(long known, int size, long endOffset, int searchBytes)
+            throws IOException {
+        SparseIndex.Entry found = null;
         try {
-            var walk = walkFrom(entryBeforeLastTime(), size);
+            long lastKey = indexesLoaded ? indexes.times.lastKey() : known;
+            var walk = walkFrom(entryBeforeLastTime(), size, endOffset);
             int start = walk.nextPosition();
-            while ((found >= 0 || walk.nextPosition() - start < LOST_ENTRY_SEARCH_BYTES) && walk.next()) {
-                if (walk.maxTimestamp() > Math.max(indexed, found)
+            long exceeds = Math.max(lastKey, known - 1);
+            while ((found != null || known > lastKey || walk.nextPosition() - start < searchBytes) && walk.next()) {
+                if (walk.maxTimestamp() > exceeds
                         && FilePayload.isCrcValid(
                                 segment.file()::read, walk.position(), walk.nextPosition() - walk.position())) {
-                    found = walk.maxTimestamp();
+                    exceeds = walk.maxTimestamp();
+                    found = new SparseIndex.Entry(exceeds, relative(walk.nextOffset() - 1));
                 }
             }
         } catch (DiskException e) {
@@ -528,7 +552,7 @@ final class SegmentIndexer {
     ///
     /// @param from an entry of the offset index, null for the first batch
     private boolean hasNoNewerBatch(long timestamp, SparseIndex.@Nullable Entry from, int size) throws IOException {
-        var walk = walkFrom(from, size);
+        var walk = walkFrom(from, size, expectedEnd);
         while (walk.next()) {
             if (walk.maxTimestamp() > timestamp) {
                 return false;
@@ -542,8 +566,8 @@ final class SegmentIndexer {
         return last == null ? null : indexes.offsets.peekFloor(last.value());
     }
 
-    private HeaderWalk walkFrom(SparseIndex.@Nullable Entry entry, int size) throws IOException {
-        var walk = new HeaderWalk(segment, size, expectedEnd, ByteBuffer.allocate(LOOKUP_CHUNK));
+    private HeaderWalk walkFrom(SparseIndex.@Nullable Entry entry, int size, long endOffset) throws IOException {
+        var walk = new HeaderWalk(segment, size, endOffset, ByteBuffer.allocate(LOOKUP_CHUNK));
         return entry == null ? walk : walk.from(new LogSegment.IndexEntry(entry.value(), baseOffset + entry.key()));
     }
 

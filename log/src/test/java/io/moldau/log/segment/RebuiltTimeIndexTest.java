@@ -81,6 +81,53 @@ class RebuiltTimeIndexTest {
         assertThat(log.offsetForTimestamp(60, Long.MAX_VALUE)).isNotNull().isEqualTo(before);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"stop", "kill", "truncation"})
+    void appendsBeforeTheFirstLookUpHideNoRecord(String after) throws IOException {
+        for (int timestamp : new int[] {1, 2, 3, 50, 90, 1, 1}) {
+            append(timestamp);
+        }
+        if (after.equals("truncation")) {
+            fixture.log().roll();
+            append(1);
+            reopenWithOneTimeEntry().truncateTo(7);
+        } else if (after.equals("kill")) {
+            fixture.log().flush();
+            fixture.dirs().checkpoint();
+            append(5);
+            disk.killProcess();
+            Path index = SegmentFiles.path(Path.of("/data/topic-0"), 0, SegmentFiles.TIME_INDEX);
+            disk.overwrite(index, Arrays.copyOf(disk.readAll(index), 12));
+            fixture.reopen();
+        } else {
+            reopenWithOneTimeEntry();
+        }
+
+        append(10);
+        append(20);
+        fixture.dirs().close();
+
+        assertThat(fixture.reopen().offsetForTimestamp(15, Long.MAX_VALUE))
+                .isNotNull()
+                .returns(3L, TimestampAndOffset::offset);
+        assertThat(fixture.log().maxTimestamp()).isNotNull().returns(4L, TimestampAndOffset::offset);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDistantRecordIsFoundIfOtherBatchesShowThatEntriesWereLost(boolean rolled) throws IOException {
+        for (int i = 0; i < OLD_BATCHES + 3; i++) {
+            append(i == OLD_BATCHES ? 900 : i);
+        }
+        if (rolled) {
+            fixture.log().roll();
+        }
+
+        assertThat(reopenWithOneTimeEntry().offsetForTimestamp(800, Long.MAX_VALUE))
+                .isNotNull()
+                .returns((long) OLD_BATCHES, TimestampAndOffset::offset);
+    }
+
     @Test
     void aLookUpByTimeFindsRecordsWhoseEntryWasLostWithARoll() {
         for (int i = 0; i < 14; i++) {
