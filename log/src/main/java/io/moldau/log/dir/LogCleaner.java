@@ -297,7 +297,7 @@ public final class LogCleaner {
             // A power loss must not take a record, or its commit marker, after its older values are gone.
             log.flush();
             // Recovery looks for the batch with which the journal saw the log end, so compaction must not remove it.
-            dirs.directoryAt(log.logDir()).saveWithoutFsync(log);
+            dirs.directoryAt(log.logDir()).saveDurably(log);
             long began = time.nanoseconds();
             try {
                 var topic = log.config();

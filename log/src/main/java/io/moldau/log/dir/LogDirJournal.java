@@ -498,6 +498,16 @@ final class LogDirJournal {
         }
     }
 
+    /// Makes the notes and the saved states durable.
+    void sync() throws IOException {
+        long upTo;
+        synchronized (this) {
+            writeDeferred();
+            upTo = notes;
+        }
+        settle(upTo);
+    }
+
     /// Makes the notes durable; writes a checkpoint if the journal has grown long.
     void settle() throws IOException {
         boolean isLong;

@@ -569,8 +569,17 @@ final class LogDirectory implements LogJournal {
     }
 
     /// The journal gets the log's state before any later note.
-    void saveWithoutFsync(PartitionLog log) {
+    private void saveWithoutFsync(PartitionLog log) {
         log.save(this, summary -> openJournal().saved(log.topicPartition(), summary));
+    }
+
+    void saveDurably(PartitionLog log) {
+        saveWithoutFsync(log);
+        try {
+            openJournal().sync();
+        } catch (IOException e) {
+            throw unlessFull("Writing the checkpoint failed", e);
+        }
     }
 
     /// Writes the files that Kafka would look at.
