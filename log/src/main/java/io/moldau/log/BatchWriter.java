@@ -4,6 +4,7 @@ import io.moldau.log.producer.CompletedTransaction;
 import io.moldau.log.producer.EndTransactionMarker;
 import io.moldau.log.recovery.ControlBatches;
 import io.moldau.log.segment.LogSegment;
+import io.moldau.log.storage.DescriptorReserve;
 import io.moldau.log.storage.DiskException;
 import io.moldau.log.storage.OutOfDescriptorsException;
 import io.moldau.wire.record.RecordBatch;
@@ -115,7 +116,7 @@ final class BatchWriter {
         long lastStableOffset = producers.states().lastStableOffsetAfter(aborted);
         try {
             home.space().withRoom(() -> {
-                active.addAborted(aborted, lastStableOffset);
+                DescriptorReserve.runWith(() -> active.addAborted(aborted, lastStableOffset));
                 return active;
             });
         } catch (IOException e) {
