@@ -139,6 +139,11 @@ public final class LogScrubber {
     private void mend(PartitionLog log, Damage damage, SoundRecords source, CleaningPace pace) {
         Mending.Swap swap = (seen, old, repaired, restored) -> {
             compactAgainFrom(log, seen, damage);
+            if (log.config().compact()) {
+                // The source may have compacted the batch that ends at the recovery point, which a start looks for.
+                log.flush();
+                dirs.directoryAt(log.logDir()).saveDurably(log);
+            }
             return log.replaceRepaired(seen, old, repaired, restored);
         };
         var repair = new Mending(log, swap, log.config().indexIntervalBytes(), source, pace);

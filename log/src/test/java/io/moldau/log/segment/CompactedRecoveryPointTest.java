@@ -14,9 +14,11 @@ import io.moldau.testing.StagesFaults;
 import io.moldau.wire.record.BatchBuilder;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -45,8 +47,32 @@ class CompactedRecoveryPointTest {
         log.roll();
         log.setHighWatermark(log.logEndOffset());
         fixture.dirs().cleaner().cleanNext(new CleanerConfig(1 << 14, .9, 1 << 15), CleaningPace.UNBOUNDED);
+
+        assertIntactAfterTruncation(recoveryPoint, batchesAfterGap);
+    }
+
+    @Test
+    void aRepairFromACompactedReplicaCanRemoveThatBatchToo() throws IOException {
+        PartitionLog log = fixture.log();
+        append("abc");
+        log.flush();
+        fixture.dirs().checkpoint();
+        disk.flipTwoBits(
+                SegmentFiles.path(log.directory(), 0, SegmentFiles.LOG),
+                log.view().sizeInBytes() - 10);
+        append("cxy");
+        log.setHighWatermark(log.logEndOffset());
+        new LogScrub(_ -> true).scrub(log);
+
+        assertThat(fixture.dirs().scrubber().mendNext((_, _, _) -> ByteBuffer.allocate(0), CleaningPace.UNBOUNDED))
+                .isTrue();
+
+        assertIntactAfterTruncation(3, 1);
+    }
+
+    private void assertIntactAfterTruncation(int recoveryPoint, int batchesAfterGap) throws IOException {
         disk.cutPower(SimulatedStorage.Unforced.LOST);
-        log = fixture.reopen();
+        PartitionLog log = fixture.reopen();
         log.truncateTo(recoveryPoint + batchesAfterGap);
         List<Long> offsets = offsets(log);
         disk.cutPower(SimulatedStorage.Unforced.LOST);
