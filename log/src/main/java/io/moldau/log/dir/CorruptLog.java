@@ -39,7 +39,7 @@ public record CorruptLog(
 
     static String name(TopicPartition partition, long nowMs, int leaderEpoch, long highWatermark) {
         var hex = HexFormat.of();
-        return LogDirectory.named(
+        return FolderNames.named(
                 partition,
                 "corrupt" + hex.toHexDigits(nowMs) + hex.toHexDigits(leaderEpoch) + hex.toHexDigits(highWatermark),
                 "-stray");

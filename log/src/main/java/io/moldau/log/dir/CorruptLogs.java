@@ -135,7 +135,7 @@ public final class CorruptLogs {
 
     /// Its records exist elsewhere: it is deleted a week after it was set aside, or when space is short.
     public void release(CorruptLog log) {
-        rename(log, LogDirectory.damagedName(log.partition(), log.setAsideMs()), deleteLater);
+        rename(log, FolderNames.damagedName(log.partition(), log.setAsideMs()), deleteLater);
     }
 
     /// Deletes the segments that the new log has copied, or has deleted by retention. Both logs together then need
@@ -183,7 +183,7 @@ public final class CorruptLogs {
 
     /// It becomes a stray log, which only an operator deletes.
     public void keep(CorruptLog log) {
-        rename(log, LogDirectory.strayName(log.partition(), Uuid.random(random)), (path, directory) -> {
+        rename(log, FolderNames.strayName(log.partition(), Uuid.random(random)), (path, directory) -> {
             LOG.error(
                     "A corrupt log may hold the only copy of committed records, and is kept partition={}"
                             + " highWatermark={} path={}",

@@ -76,9 +76,9 @@ final class DiscardedTails {
     }
 
     private void writeFolder(TopicPartition partition, long offset, long nowMs, Content content) throws IOException {
-        Path folder = logDir.resolve(LogDirectory.discardedName(partition, nowMs));
+        Path folder = logDir.resolve(FolderNames.discardedName(partition, nowMs));
         for (long laterMs = nowMs + 1; storage.existsOrThrow(folder); laterMs++) {
-            folder = logDir.resolve(LogDirectory.discardedName(partition, laterMs));
+            folder = logDir.resolve(FolderNames.discardedName(partition, laterMs));
         }
         storage.createDirectories(folder);
         try {

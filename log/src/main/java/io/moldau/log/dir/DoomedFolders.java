@@ -34,12 +34,12 @@ final class DoomedFolders {
 
     /// Takes the time of the deletion from the folder's name.
     void addByName(Path path, LogDirectory owner) {
-        folders.add(new Folder(path, owner, LogDirectory.deleteAtMs(path, time.milliseconds())));
+        folders.add(new Folder(path, owner, FolderNames.deleteAtMs(path, time.milliseconds())));
     }
 
     void expireDamagedCopies(TopicPartition partition, long nowMs) {
         for (var earlier : List.copyOf(folders)) {
-            if (LogDirectory.isDamagedCopyOf(earlier.path(), partition) && folders.remove(earlier)) {
+            if (FolderNames.isDamagedCopyOf(earlier.path(), partition) && folders.remove(earlier)) {
                 folders.add(new Folder(earlier.path(), earlier.owner(), nowMs));
             }
         }

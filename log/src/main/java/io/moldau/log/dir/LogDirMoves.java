@@ -76,7 +76,7 @@ public final class LogDirMoves {
                 orphans.put(path, FutureLog.topicId(storage, path));
             } else if (log == null) {
                 lost.accept(new TopicIdPartition(FutureLog.topicId(storage, path), partition));
-                var kept = path.resolveSibling(LogDirectory.strayName(partition, Uuid.random(random)));
+                var kept = path.resolveSibling(FolderNames.strayName(partition, Uuid.random(random)));
                 LOG.warn(
                         "Setting aside the copy of a partition that no longer exists partition={} as={}",
                         partition,
@@ -157,7 +157,7 @@ public final class LogDirMoves {
                     "Log directory '" + target + "' still has the log " + partition
                             + " of a deleted topic. Free disk space there and retry.");
         }
-        var path = target.resolve(LogDirectory.futureName(partition, Uuid.random(random)));
+        var path = target.resolve(FolderNames.futureName(partition, Uuid.random(random)));
         var copy = new FutureLog(log, storage, target, directory, path);
         try {
             copy.begin();
@@ -220,7 +220,7 @@ public final class LogDirMoves {
         try {
             vacated.journal().forget(log);
             if (storage.existsOrThrow(vacated.directory())) {
-                var renamed = owner.path().resolve(LogDirectory.deletionName(partition, Uuid.random(random)));
+                var renamed = owner.path().resolve(FolderNames.deletionName(partition, Uuid.random(random)));
                 storage.rename(vacated.directory(), renamed);
                 DescriptorReserve.runWith(() -> storage.syncDirectory(owner.path()));
                 vacated.segments().forEach(segment -> segment.movedTo(renamed));
@@ -237,7 +237,7 @@ public final class LogDirMoves {
 
     private void discard(Path path, TopicPartition partition, LogDirectory owner) throws IOException {
         if (storage.exists(path)) {
-            var renamed = owner.path().resolve(LogDirectory.deletionName(partition, Uuid.random(random)));
+            var renamed = owner.path().resolve(FolderNames.deletionName(partition, Uuid.random(random)));
             storage.rename(path, renamed);
             directories.doom(renamed, owner, 0);
         }

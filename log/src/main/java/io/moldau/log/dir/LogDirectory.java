@@ -3,7 +3,6 @@ package io.moldau.log.dir;
 import io.moldau.common.ApiException;
 import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
-import io.moldau.common.Uuid;
 import io.moldau.log.LogJournal;
 import io.moldau.log.LogSummary;
 import io.moldau.log.PartitionLog;
@@ -23,14 +22,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -43,14 +40,6 @@ final class LogDirectory implements LogJournal {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogDirectory.class);
     private static final Pattern PARTITION = Pattern.compile("(.+)-(\\d{1,9})");
-    private static final String DELETE_SUFFIX = "-delete";
-    private static final String STRAY_SUFFIX = "-stray";
-    private static final String FUTURE_SUFFIX = "-future";
-    private static final Pattern FUTURE = Pattern.compile("(.+)-(\\d{1,9})\\.[0-9a-f]{32}" + FUTURE_SUFFIX);
-
-    // Strays in Kafka's eyes, which lets them lie.
-    private static final Pattern DAMAGED = Pattern.compile("(.+)\\.(damaged|discarded)([0-9a-f]{16})" + STRAY_SUFFIX);
-    private static final long DAMAGED_KEPT_MS = TimeUnit.DAYS.toMillis(7);
 
     /// Told once when the directory fails.
     interface FailureListener {
@@ -180,7 +169,7 @@ final class LogDirectory implements LogJournal {
         Map<TopicPartition, Long> logStarts = Map.of();
         Map<TopicPartition, Long> highWatermarks = Map.of();
         for (var name : storage.list(path)) {
-            if (name.endsWith(DELETE_SUFFIX) || DAMAGED.matcher(name).matches() || CorruptLog.isName(name)) {
+            if (FolderNames.expires(name) || CorruptLog.isName(name)) {
                 leftovers.add(path.resolve(name));
                 continue;
             }
@@ -691,75 +680,16 @@ final class LogDirectory implements LogJournal {
         }
     }
 
-    /// The name a partition's directory gets before it is deleted; never longer than a file name may be.
-    static String deletionName(TopicPartition partition, Uuid unique) {
-        return uniqueName(partition, unique, DELETE_SUFFIX);
-    }
-
-    /// The name of the directory that a partition is copied to which moves here, as Kafka's.
-    static String futureName(TopicPartition partition, Uuid unique) {
-        var hex = HexFormat.of();
-        return partition + "." + hex.toHexDigits(unique.mostSignificantBits())
-                + hex.toHexDigits(unique.leastSignificantBits()) + FUTURE_SUFFIX;
-    }
-
     /// The unfinished copies in the directory, in the order of their names, and the partitions
     /// they are of.
     Map<Path, TopicPartition> futures() throws IOException {
         var found = new LinkedHashMap<Path, TopicPartition>();
         for (var name : storage.list(path)) {
-            var matcher = FUTURE.matcher(name);
-            if (matcher.matches()) {
-                found.put(path.resolve(name), new TopicPartition(matcher.group(1), Integer.parseInt(matcher.group(2))));
+            if (FolderNames.partitionOfFuture(name) instanceof TopicPartition partition) {
+                found.put(path.resolve(name), partition);
             }
         }
         return found;
-    }
-
-    /// The name of a directory that is kept though no partition has it any more. Nothing reads it.
-    static String strayName(TopicPartition partition, Uuid unique) {
-        return uniqueName(partition, unique, STRAY_SUFFIX);
-    }
-
-    /// The name of a directory whose log was damaged and is copied anew.
-    static String damagedName(TopicPartition partition, long nowMs) {
-        return named(partition, "damaged" + HexFormat.of().toHexDigits(nowMs), STRAY_SUFFIX);
-    }
-
-    static String discardedName(TopicPartition partition, long nowMs) {
-        return named(partition, "discarded" + HexFormat.of().toHexDigits(nowMs), STRAY_SUFFIX);
-    }
-
-    /// Copies of corrupt logs and of truncated records have the same suffix, and reports of their own.
-    static boolean isStray(String name) {
-        return name.endsWith(STRAY_SUFFIX)
-                && !DAMAGED.matcher(name).matches()
-                && !CorruptLog.isName(name)
-                && !TruncatedCopies.isCopy(name);
-    }
-
-    static boolean isDamagedCopyOf(Path path, TopicPartition partition) {
-        var matcher = DAMAGED.matcher(String.valueOf(path.getFileName()));
-        return matcher.matches()
-                && matcher.group(1).equals(partition.toString())
-                && matcher.group(2).equals("damaged");
-    }
-
-    /// When a directory goes that is no partition's any more: at once, unless it was kept because it was damaged.
-    static long deleteAtMs(Path path, long nowMs) {
-        var matcher = DAMAGED.matcher(String.valueOf(path.getFileName()));
-        return matcher.matches() ? HexFormat.fromHexDigitsToLong(matcher.group(3)) + DAMAGED_KEPT_MS : nowMs;
-    }
-
-    private static String uniqueName(TopicPartition partition, Uuid unique, String ending) {
-        var id = Long.toHexString(unique.mostSignificantBits()) + Long.toHexString(unique.leastSignificantBits());
-        return named(partition, id, ending);
-    }
-
-    static String named(TopicPartition partition, String id, String ending) {
-        var suffix = "-" + partition.partition() + "." + id + ending;
-        var topic = partition.topic();
-        return topic.substring(0, Math.min(topic.length(), 255 - suffix.length())) + suffix;
     }
 
     /// A partition that has no files yet.

@@ -492,7 +492,7 @@ public final class LogDirs implements AutoCloseable {
             return;
         }
         var renamed =
-                log.renameForDeletion(LogDirectory.deletionName(log.topicPartition(), Uuid.random(config.random())));
+                log.renameForDeletion(FolderNames.deletionName(log.topicPartition(), Uuid.random(config.random())));
         if (renamed != null) {
             doomed.add(renamed, directory, delayMs);
         }
@@ -519,7 +519,7 @@ public final class LogDirs implements AutoCloseable {
             log.abandon();
             return;
         }
-        log.renameForDeletion(LogDirectory.strayName(log.topicPartition(), Uuid.random(config.random())));
+        log.renameForDeletion(FolderNames.strayName(log.topicPartition(), Uuid.random(config.random())));
         strayFolders.added(log.logDir());
     }
 

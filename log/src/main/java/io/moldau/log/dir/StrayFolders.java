@@ -48,7 +48,7 @@ final class StrayFolders {
                 try {
                     last = new Listing(
                             storage.list(directory).stream()
-                                    .filter(LogDirectory::isStray)
+                                    .filter(FolderNames::isStray)
                                     .toList(),
                             now);
                 } catch (IOException e) {

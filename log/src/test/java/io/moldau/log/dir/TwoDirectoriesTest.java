@@ -484,7 +484,7 @@ class TwoDirectoriesTest {
         dirs.close();
 
         assertThat(open().withTrash()).singleElement().returns(topicId, PartitionLog::topicId);
-        assertThat(disk.list(FIRST)).noneMatch(LogDirectory::isStray);
+        assertThat(disk.list(FIRST)).noneMatch(FolderNames::isStray);
     }
 
     /// The deleted topic has one record in the first directory, and its successor two in the second.
