@@ -37,9 +37,6 @@ final class LogDump {
     /// The name under which a thing says what it is.
     static final String KIND = "kind";
 
-    /// A batch is read as a whole to check it; one that says to be larger is not believed.
-    private static final int LARGEST_BATCH = 48 << 20;
-
     private static final int INDEX_ENTRY = 8;
     private static final int TIME_ENTRY = 12;
 
@@ -152,7 +149,7 @@ final class LogDump {
             while (position < segment.bytes) {
                 ByteBuffer buffer;
                 try {
-                    buffer = batchAt(file, position, segment.bytes);
+                    buffer = SegmentBatches.at(file, position, segment.bytes);
                 } catch (DiskException e) {
                     e.throwUnlessReadError();
                     long next = indexedPositionAfter(log, position, segment.bytes);
@@ -161,8 +158,15 @@ final class LogDump {
                     continue;
                 }
                 if (buffer == null) {
-                    damage(log, position, "the batch is incomplete, " + (segment.bytes - position) + " bytes are left");
-                    break;
+                    long next = nextIntact(log, file, position + 1, segment.bytes);
+                    damage(
+                            log,
+                            position,
+                            next == segment.bytes
+                                    ? "the batch is incomplete, " + (next - position) + " bytes are left"
+                                    : (next - position) + " bytes are skipped: the batch header is corrupt");
+                    position = next;
+                    continue;
                 }
                 var batch = RecordBatch.at(buffer);
                 segment.positions.put((int) position, new long[] {batch.baseOffset(), batch.lastOffset()});
@@ -182,27 +186,21 @@ final class LogDump {
                     damage(log, position, "offset " + batch.baseOffset() + " comes after " + (segment.nextOffset - 1));
                 }
                 segment.nextOffset = Math.max(segment.nextOffset, batch.nextOffset());
-                position += batch.sizeInBytes();
+                long end = position + batch.sizeInBytes();
+                // A corrupt length can span intact batches.
+                position = sound ? end : nextIntact(log, file, position + 1, end);
             }
         }
         return segment;
     }
 
-    private static @Nullable ByteBuffer batchAt(LogFile file, long position, long end) throws IOException {
-        ByteBuffer head = ByteBuffer.allocate(RecordBatch.HEADER_SIZE);
-        if (file.read(head, position) < RecordBatch.HEADER_SIZE) {
-            return null;
+    private long nextIntact(Path log, LogFile file, long from, long to) throws IOException {
+        try {
+            return SegmentBatches.nextIntact(file, from, to);
+        } catch (DiskException e) {
+            e.throwUnlessReadError();
+            return indexedPositionAfter(log, from, to);
         }
-        int length = head.getInt(RecordBatch.LENGTH_OFFSET);
-        if (head.get(RecordBatch.MAGIC_OFFSET) != RecordBatch.MAGIC_V2
-                || length < RecordBatch.HEADER_SIZE - RecordBatch.LOG_OVERHEAD
-                || length > LARGEST_BATCH
-                || length > end - position - RecordBatch.LOG_OVERHEAD
-                || head.getInt(RecordBatch.LAST_OFFSET_DELTA_OFFSET) < 0) {
-            return null;
-        }
-        ByteBuffer whole = ByteBuffer.allocate(length + RecordBatch.LOG_OVERHEAD);
-        return file.read(whole, position) < whole.capacity() ? null : whole.flip();
     }
 
     private void batch(RecordBatch batch, long position, boolean sound) {

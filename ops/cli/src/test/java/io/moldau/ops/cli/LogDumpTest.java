@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.broker.api.data.BreakableStorage;
 import io.moldau.wire.record.BatchBuilder;
 import io.moldau.wire.record.Compression;
+import io.moldau.wire.record.RecordBatch;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -17,6 +18,8 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// `moldau log dump` over files that are made here.
 class LogDumpTest {
@@ -112,6 +115,17 @@ class LogDumpTest {
 
         assertThat(typed.run("log dump --records " + folder)).isEqualTo(1);
         assertThat(typed.out()).contains("checksum: WRONG", "DAMAGED  file: " + log + "  position: " + second);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-1000, -10, 10, 1 << 20})
+    void theBatchesAfterACorruptLengthAreDumped(int added) throws Exception {
+        ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(log));
+        bytes.putInt(RecordBatch.LENGTH_OFFSET, bytes.getInt(RecordBatch.LENGTH_OFFSET) + added);
+        Files.write(log, bytes.array());
+
+        assertThat(typed.run("log dump --records " + log)).isEqualTo(1);
+        assertThat(typed.out()).contains("DAMAGED", "value: c");
     }
 
     @Test
