@@ -169,6 +169,7 @@ public final class BrokerAssembly {
             node.closings().add("recovery of logs", recovery::stop);
             var recovered = new RecoveryGate(recovery, loop, publishers.of(Phase.REPLICAS, Phase.COORDINATORS));
             replicas.renewLogs(recovered);
+            replicas.flushedTopics().applySettingsOn(loop);
             gated.addAll(List.of(new RecoveryReport(node.hazards()), recovered, position));
             return List.of(new RegistrationGate(node.nodeId(), storage.incarnation(), gated), registrar());
         });

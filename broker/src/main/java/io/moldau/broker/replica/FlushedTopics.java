@@ -10,25 +10,30 @@ import io.moldau.metadata.image.ConfigResource;
 import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
+import io.moldau.metadata.image.TrashedTopic;
 import io.moldau.metadata.image.loader.LoaderManifest;
 import io.moldau.metadata.image.publisher.MetadataPublisher;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.List;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps the [FlushedTopicFiles] true. A topic is removed before a replica can acknowledge a record without an fsync,
-/// so this must receive metadata before the replicas do. It is added in the background, once they have applied the
-/// setting and their earlier records are fsynced.
+/// Keeps the [FlushedTopicFiles] true. A topic is added once its replicas have applied the setting and their earlier
+/// records are fsynced. After a switch back, they stay flushed until it has been removed. Only the worker waits for a
+/// disk.
+///
+/// Must receive metadata before the replicas do, and they must use its [#settings].
 public final class FlushedTopics implements MetadataPublisher, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(FlushedTopics.class);
@@ -37,33 +42,53 @@ public final class FlushedTopics implements MetadataPublisher, AutoCloseable {
     private final FlushedTopicFiles files;
     private final PartitionRegistry partitions;
     private final BiFunction<MetadataImage, String, Durability> durability;
+    private final TopicSettingsSource configured;
     private final Executor worker;
     private final AtomicBoolean queued = new AtomicBoolean();
 
     /// By their setting. A topic in the trash stays what it was.
     private final Set<Uuid> flushed = ConcurrentHashMap.newKeySet();
 
-    /// Those that are not in the files yet, each with the metadata offset from which it has been flushed.
-    private final Map<Uuid, Long> pending = new ConcurrentHashMap<>();
+    /// Those that are not in the files yet.
+    private final Set<Uuid> pending = ConcurrentHashMap.newKeySet();
 
+    /// Topics that are no longer flushed and may still be in the files, with the metadata offset of that switch.
+    private final Map<Uuid, Long> leaving = new ConcurrentHashMap<>();
+
+    private volatile Executor loader = Runnable::run;
     private volatile boolean closed;
 
     /// Owned by the metadata loader's thread.
-    private boolean started;
+    private @Nullable MetadataImage latest;
 
-    /// @param durability of a topic on this broker
+    /// @param durability the part of `configured` that is needed for topics without a replica here too
     /// @param worker one thread that may wait for the disks
     public FlushedTopics(
             LogDirs logs,
             PartitionRegistry partitions,
             BiFunction<MetadataImage, String, Durability> durability,
+            TopicSettingsSource configured,
             Executor worker) {
         this.logs = logs;
         this.files = logs.runMarks().flushedTopics();
         this.partitions = partitions;
         this.durability = durability;
+        this.configured = configured;
         this.worker = worker;
         files.previous().ifPresent(flushed::addAll);
+    }
+
+    /// To be called with the metadata loader's thread, before any metadata is published.
+    public void applySettingsOn(Executor thread) {
+        loader = thread;
+    }
+
+    /// The configured settings, unless the topic has to stay flushed.
+    public TopicSettings settings(MetadataImage image, String name) {
+        TopicSettings settings = configured.settings(image, name);
+        return image.topics().topic(name) instanceof TopicImage topic && leaving.containsKey(topic.id())
+                ? settings.flushed()
+                : settings;
     }
 
     @Override
@@ -73,24 +98,27 @@ public final class FlushedTopics implements MetadataPublisher, AutoCloseable {
 
     @Override
     public void onMetadataUpdate(MetadataDelta delta, MetadataImage image, LoaderManifest manifest) {
-        var removed = new ArrayList<Uuid>();
-        boolean added = false;
-        for (TopicImage topic :
-                started ? changedTopics(delta, image) : image.topics().topics()) {
-            if (durability.apply(image, topic.name()) != Durability.FLUSHED) {
-                if (flushed.contains(topic.id())) {
-                    removed.add(topic.id());
-                }
-            } else if (flushed.add(topic.id())) {
-                pending.put(topic.id(), image.offset());
-                added = true;
+        boolean changed = false;
+        for (TopicImage topic : latest == null ? image.topics().topics() : changedTopics(delta, image)) {
+            boolean isFlushed = durability.apply(image, topic.name()) == Durability.FLUSHED;
+            if (isFlushed && flushed.add(topic.id())) {
+                leaving.remove(topic.id());
+                pending.add(topic.id());
+                changed = true;
+            } else if (!isFlushed && flushed.remove(topic.id())) {
+                pending.remove(topic.id());
+                leaving.put(topic.id(), image.offset());
+                changed = true;
             }
         }
-        started = true;
-        if (!removed.isEmpty()) {
-            remove(removed);
+        if (latest == null && files.previous().isEmpty()) {
+            // After an upgrade. Their logs take no records, so whatever their setting is, an fsync makes it true.
+            for (TrashedTopic trashed : image.trash().topics()) {
+                changed |= flushed.add(trashed.id()) && pending.add(trashed.id());
+            }
         }
-        if (added) {
+        latest = image;
+        if (changed) {
             // Deleted topics are worth no write of their own.
             flushed.removeIf(
                     id -> image.topics().topic(id) == null && !image.trash().contains(id));
@@ -117,38 +145,48 @@ public final class FlushedTopics implements MetadataPublisher, AutoCloseable {
         return changed;
     }
 
-    private synchronized void remove(List<Uuid> topics) {
-        topics.forEach(flushed::remove);
-        topics.forEach(pending::remove);
-        files.update(List.of(), flushed::contains);
-    }
-
     /// Starts the work that is left, if any. Called periodically, from any thread.
     public void storePending() {
-        if ((!pending.isEmpty() || files.isIncomplete()) && queued.compareAndSet(false, true)) {
-            try {
-                worker.execute(this::fsyncAndAdd);
-            } catch (RejectedExecutionException e) {
-                LOG.debug("Flushed topics are not stored while the node stops", e);
-            }
+        if ((!pending.isEmpty() || !leaving.isEmpty() || files.isIncomplete()) && queued.compareAndSet(false, true)) {
+            execute(worker, this::store);
         }
     }
 
-    private void fsyncAndAdd() {
+    private static void execute(Executor thread, Runnable task) {
+        try {
+            thread.execute(task);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("Flushed topics are not updated while the node stops", e);
+        }
+    }
+
+    private void store() {
         queued.set(false);
-        var ready = new HashMap<>(pending);
+        // First, so that no topic is added here after the switch that this run completes.
+        var left = new HashMap<>(leaving);
+        var ready = new HashSet<>(pending);
         logs.withTrash().forEach(log -> {
-            if (ready.containsKey(log.topicId()) && (closed || !fsyncAcknowledged(log))) {
+            if (ready.contains(log.topicId()) && (closed || !fsyncAcknowledged(log))) {
                 ready.remove(log.topicId());
             }
         });
-        add(ready);
+        ready.removeIf(id -> !pending.remove(id));
+        files.update(ready, flushed::contains);
+        if (!left.isEmpty() && !files.isIncomplete()) {
+            execute(loader, () -> release(left));
+        }
     }
 
-    private synchronized void add(Map<Uuid, Long> ready) {
-        // A topic that was switched off and on again meanwhile has another offset, and needs new fsyncs.
-        ready.entrySet().removeIf(topic -> !pending.remove(topic.getKey(), topic.getValue()));
-        files.update(ready.keySet(), flushed::contains);
+    private void release(Map<Uuid, Long> left) {
+        MetadataImage image = Objects.requireNonNull(latest);
+        var released = new HashMap<String, TopicSettings>();
+        left.forEach((id, offset) -> {
+            // With another offset, it was switched on and off again meanwhile.
+            if (leaving.remove(id, offset) && image.topics().topic(id) instanceof TopicImage topic) {
+                released.put(topic.name(), configured.settings(image, topic.name()));
+            }
+        });
+        partitions.updateSettings(released);
     }
 
     /// @return false if the log can still have an acknowledged record that is not on disk

@@ -35,6 +35,11 @@ public record TopicSettings(
         return new TopicSettings(own, minInsyncReplicas, durability, throttledLeaders, throttledFollowers, tiered);
     }
 
+    TopicSettings flushed() {
+        return new TopicSettings(
+                log, minInsyncReplicas, Durability.FLUSHED, throttledLeaders, throttledFollowers, tier);
+    }
+
     /// Nothing is throttled.
     public TopicSettings(LogConfig log, int minInsyncReplicas, Durability durability) {
         this(log, minInsyncReplicas, durability, ThrottledReplicas.NONE, ThrottledReplicas.NONE);

@@ -27,6 +27,7 @@ import io.moldau.testing.MockTime;
 import io.moldau.testing.StagesFaults;
 import io.moldau.wire.record.BatchBuilder;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -69,7 +70,13 @@ class FlushedTopicsTest {
                 time,
                 new TailCache(new HeapMemory(), 1 << 20, 1 << 16),
                 new FaultHandler.Recording());
-        topics = new FlushedTopics(logs, registry, (_, _) -> durability, worker::add);
+        topics = new FlushedTopics(
+                logs,
+                registry,
+                (_, _) -> durability,
+                (_, _) -> new TopicSettings(LogConfig.DEFAULTS, 1, durability),
+                worker::add);
+        topics.applySettingsOn(worker::add);
         var delta = new MetadataDelta(MetadataImage.EMPTY);
         delta.replay(MetadataRecords.of(TopicRecord.newBuilder()
                 .setName(PARTITION.topic())
@@ -119,10 +126,34 @@ class FlushedTopicsTest {
         work();
         disk.capacity(diskIsFull ? 0 : 1L << 40);
 
+        int fsyncs = disk.forces();
         switchTo(Durability.REPLICATED);
+        applyToReplica();
+        assertThat(disk.forces()).as("fsyncs after the metadata loader's part").isEqualTo(fsyncs);
+        assertThat(replicaFsyncs()).isTrue();
+        work();
 
         disk.capacity(1L << 40);
-        assertThat(afterPowerLoss()).isEmpty();
+        assertThat(replicaFsyncs()).isEqualTo(diskIsFull);
+        assertThat(afterPowerLoss().contains(TOPIC)).isEqualTo(diskIsFull);
+    }
+
+    @Test
+    void inAnyOrderOfSwitchesAndWorkAListedTopicIsFsynced() throws IOException {
+        for (int step = 0; step < 500; step++) {
+            if (worker.isEmpty() || random.nextBoolean()) {
+                switchTo(random.nextBoolean() ? Durability.FLUSHED : Durability.REPLICATED);
+                applyToReplica();
+            } else {
+                worker.remove().run();
+            }
+            var file = new String(disk.readAll(Path.of("/data/moldau-flushed-topics")), StandardCharsets.US_ASCII);
+            boolean listed = file.contains(TOPIC.toString());
+            assertThat(replicaFsyncs() || !listed).as("step %d", step).isTrue();
+            if (worker.isEmpty()) {
+                assertThat(listed).isEqualTo(replicaFsyncs()).isEqualTo(durability == Durability.FLUSHED);
+            }
+        }
     }
 
     @Test
@@ -146,6 +177,7 @@ class FlushedTopicsTest {
 
         durability = inSettingsFile;
         start();
+        work();
 
         assertThat(afterPowerLoss().contains(TOPIC)).isEqualTo(inSettingsFile == Durability.FLUSHED);
     }
@@ -217,7 +249,11 @@ class FlushedTopicsTest {
         registry.becomeFollower(
                 new TopicIdPartition(TOPIC, PARTITION),
                 Objects.requireNonNull(image.topics().partition(PARTITION)),
-                new TopicSettings(LogConfig.DEFAULTS, 1, durability));
+                topics.settings(image, PARTITION.topic()));
+    }
+
+    private boolean replicaFsyncs() {
+        return registry.online(PARTITION).flushes.mustForce();
     }
 
     private void work() {

@@ -25,7 +25,8 @@ import org.slf4j.event.Level;
 /// The topics of which this broker has fsynced every record that it has acknowledged, in `moldau-flushed-topics` of
 /// each log directory. A topic's current setting does not show that: the broker may have run with another.
 ///
-/// The file is overwritten in place, which needs no free space. It has no checksum, since a torn or corrupt line names
+/// The file is overwritten in place, which rarely needs free space. It has no checksum, since a torn or corrupt line
+/// names
 /// no topic, or one that was still flushed. Thread-safe.
 public final class FlushedTopicFiles {
 
@@ -44,7 +45,6 @@ public final class FlushedTopicFiles {
     private final Set<Uuid> topics = new LinkedHashSet<>();
     private final Set<LogDirectory> outdated = new LinkedHashSet<>();
     private long brokerEpoch = -1;
-    private boolean removalPending;
 
     FlushedTopicFiles(LogStorage storage, Map<LogDirectory, DirectoryRun> runs) {
         this.storage = storage;
@@ -110,7 +110,6 @@ public final class FlushedTopicFiles {
     /// Durable on return, unless the result [#isIncomplete]. Also retries earlier writes.
     public synchronized void update(Collection<Uuid> added, Predicate<Uuid> isFlushed) {
         boolean removed = topics.removeIf(isFlushed.negate());
-        removalPending |= removed;
         if (topics.addAll(added) || removed) {
             outdated.addAll(directories);
         }
@@ -135,10 +134,6 @@ public final class FlushedTopicFiles {
         byte[] content = text.toString().getBytes(StandardCharsets.US_ASCII);
         outdated.removeIf(directory -> !directory.isOnline() || write(directory.path(), content));
         incomplete = !outdated.isEmpty();
-        removalPending &= incomplete;
-        if (removalPending) {
-            outdated.forEach(directory -> clear(directory.path()));
-        }
     }
 
     private boolean write(Path directory, byte[] content) {
@@ -156,16 +151,6 @@ public final class FlushedTopicFiles {
                             directory,
                             e.toString());
             return false;
-        }
-    }
-
-    /// A full copy-on-write file system can refuse an overwrite.
-    private void clear(Path directory) {
-        try (var file = storage.open(directory.resolve(FILE_NAME), LogStorage.Access.READ_WRITE)) {
-            file.truncate(0);
-            file.force();
-        } catch (IOException e) {
-            LOG.debug("The list of flushed topics cannot be truncated either path={}", directory, e);
         }
     }
 }

@@ -154,6 +154,7 @@ public final class ReplicaComponent implements Component {
                 logs,
                 partitions,
                 (image, topic) -> Durability.of(node.resolver().durability(topic, image.configs())),
+                this::topicSettings,
                 node.tasks().pool("flushed-topics", 1));
         node.closings().add("flushed topics", flushedTopics);
         node.closings().add("replica fetchers", this::stopReplicating);
@@ -181,6 +182,10 @@ public final class ReplicaComponent implements Component {
 
     public PartitionRegistry partitions() {
         return partitions;
+    }
+
+    public FlushedTopics flushedTopics() {
+        return flushedTopics;
     }
 
     public TopicSettings topicSettings(MetadataImage image, String topic) {
@@ -234,7 +239,7 @@ public final class ReplicaComponent implements Component {
                 flushedTopics,
                 new TrashedLogs(partitions, logs),
                 new StrayLogs(config.nodeId(), logs, seen::isCoveredBy),
-                new PartitionChangesPublisher(partitions, this::topicSettings),
+                new PartitionChangesPublisher(partitions, flushedTopics::settings),
                 assignments,
                 fetchers,
                 new Settings(node.resolver()),
