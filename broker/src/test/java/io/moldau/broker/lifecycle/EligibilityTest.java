@@ -81,17 +81,21 @@ class EligibilityTest {
         }
     }
 
-    @Test
-    void aSwitchToFlushedThatTheBrokerMissedDoesNotKeepItEligible() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSwitchToFlushedThatTheBrokerMissedDoesNotKeepItEligible(boolean listIsLost) throws IOException {
         var broker = new ReturningBroker(1, MoldauVersion.LATEST);
         broker.serve(1);
         die(broker, Death.POWER_LOSS);
 
+        if (listIsLost) {
+            broker.disk.delete(path(0).resolve("moldau-flushed-topics"));
+        }
         broker.setDurability(ReturningBroker.REPLICATED, FLUSHED);
         broker.start();
 
         assertThat(broker.isEligible(ReturningBroker.REPLICATED, 0)).isFalse();
-        assertThat(broker.isEligible(FLUSHED, 0)).isTrue();
+        assertThat(broker.isEligible(FLUSHED, 0)).isEqualTo(!listIsLost);
     }
 
     /// @return whether the activity had that many steps

@@ -1,5 +1,6 @@
 package io.moldau.metadata.controller.op;
 
+import io.moldau.common.MoldauVersion;
 import io.moldau.common.Uuid;
 import io.moldau.common.WriteCounts;
 import io.moldau.metadata.image.BrokerRegistration;
@@ -100,10 +101,17 @@ record PreviousRun(
                 existing != null && request.getLogDirEvidenceCount() > 0 && !request.getMissingReplicasTruncated()
                         ? new DirectoryEnds(existing, request, heardWriteCount)
                         : null,
-                request.hasFlushedTopics()
-                        ? new HashSet<>(
-                                MetadataRecords.uuids(request.getFlushedTopics().getIdsList()))
-                        : null);
+                flushedTopics(existing, request));
+    }
+
+    private static @Nullable Set<Uuid> flushedTopics(
+            @Nullable BrokerRegistration existing, RegisterBrokerRequest request) {
+        // Such a process has left a list, unless the file was lost or could not be written.
+        boolean expected = existing != null
+                && UpgradeReadiness.supported(existing.features()).max() >= MoldauVersion.LEVEL_8.level();
+        return expected || request.hasFlushedTopics()
+                ? new HashSet<>(MetadataRecords.uuids(request.getFlushedTopics().getIdsList()))
+                : null;
     }
 
     /// Whether the weakest directory may be older than the latest. Release 7579ab85 reports only a count's failures.
