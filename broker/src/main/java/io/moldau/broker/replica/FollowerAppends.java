@@ -347,11 +347,14 @@ final class FollowerAppends {
         // shares no record with such a log has probably lost its own, unless it has all that this log deleted.
         boolean wholeEarlierLog =
                 (from == 0 || offset < view.localLogStartOffset()) && from < Math.min(endAtStart, view.logEndOffset());
+        TruncationGuard guard = partition.services.replication().truncations();
+        // The leader can have started on a snapshot that nothing exposed, while this broker was down or nobody led.
+        boolean mayBeCommitted =
+                (from < endAtStart && guard.startedAfterCrash()) || term.leaderEpoch() > view.latestEpoch() + 1;
         if (from < suspectUpTo || wholeEarlierLog) {
-            partition.services.replication().truncations().keep(log, from, term);
-        } else if (from < view.logEndOffset() && term.leaderEpoch() > view.latestEpoch() + 1) {
-            // After an epoch without a leader, this one can have started on a snapshot that nothing exposed.
-            partition.services.replication().truncations().keepIfPossible(log, from);
+            guard.keep(log, from, term);
+        } else if (from < view.logEndOffset() && mayBeCommitted) {
+            guard.keepIfPossible(log, from);
         }
     }
 

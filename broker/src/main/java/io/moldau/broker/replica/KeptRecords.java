@@ -89,6 +89,11 @@ public final class KeptRecords implements TruncationGuard {
     }
 
     @Override
+    public boolean startedAfterCrash() {
+        return logs.previousBrokerEpoch() < 0;
+    }
+
+    @Override
     public void keepIfPossible(PartitionLog log, long offset) {
         logs.keepDiscarded(log, offset);
     }

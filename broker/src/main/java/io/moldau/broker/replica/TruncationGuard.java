@@ -15,6 +15,11 @@ public interface TruncationGuard {
     /// @throws ApiException if it cannot; the log must not be truncated then
     void keep(PartitionLog log, long offset, FollowerTerm term);
 
+    /// Whether the previous process ended without storing its high watermarks.
+    default boolean startedAfterCrash() {
+        return false;
+    }
+
     /// Keeps records for a limited time that were probably not committed. Failures are logged. Waits for the disk.
     default void keepIfPossible(PartitionLog log, long offset) {}
 }

@@ -12,10 +12,14 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Folders that no log uses any more. Each is deleted at its time, or earlier if its disk is short of space.
 /// Thread-safe.
 final class DoomedFolders {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DoomedFolders.class);
 
     private record Folder(Path path, LogDirectory owner, long deleteAtMs) {}
 
@@ -54,6 +58,9 @@ final class DoomedFolders {
             }
             if (!next.owner().isOnline() || delete(next, mayGoOn)) {
                 left.remove();
+                if (next.owner().isOnline() && FolderNames.deleteAtMs(next.path(), nowMs) > nowMs) {
+                    LOG.warn("A copy of records was deleted before it was a week old path={}", next.path());
+                }
             }
         }
     }

@@ -80,7 +80,7 @@ final class LogDirectory implements LogJournal {
         this.cleaned = cleaned;
         this.space = space;
         this.badSectors = new BadSectors(storage, path);
-        this.discarded = new DiscardedTails(storage, path, this.leftToDelete::add);
+        this.discarded = new DiscardedTails(storage, space, this.leftToDelete::add);
         this.storage = storage;
         this.path = path;
         this.listener = listener;

@@ -69,7 +69,7 @@ public final class TruncatedCopies {
             storage.deleteTree(unfinished);
             storage.createDirectories(unfinished);
             if (view != null) {
-                copySegments(view.segments(), offset, unfinished);
+                copySegments(view.segments(), offset, unfinished, bytes -> checkSpace(unfinished, bytes));
             }
             PartitionMetadataFile.write(storage, unfinished, log.topicId());
             storage.syncDirectory(unfinished);
@@ -81,7 +81,11 @@ public final class TruncatedCopies {
         return copy;
     }
 
-    void copySegments(List<LogSegment> all, long offset, Path folder) throws IOException {
+    interface SpaceCheck {
+        void require(long bytes) throws IOException;
+    }
+
+    void copySegments(List<LogSegment> all, long offset, Path folder, SpaceCheck space) throws IOException {
         int first = 0;
         while (first + 1 < all.size() && all.get(first + 1).baseOffset() <= offset) {
             first++;
@@ -91,7 +95,7 @@ public final class TruncatedCopies {
         int from = Math.max(
                 0, segments.getFirst().positionOf(offset, segments.getFirst().sizeInBytes(), buffer));
         long bytes = segments.stream().mapToLong(LogSegment::sizeInBytes).sum() - from;
-        checkSpace(storage, folder, bytes);
+        space.require(bytes);
         for (LogSegment segment : segments) {
             copy(storage, segment, from, folder);
             from = 0;
@@ -114,7 +118,7 @@ public final class TruncatedCopies {
         }
     }
 
-    static void checkSpace(LogStorage storage, Path folder, long bytes) throws IOException {
+    private void checkSpace(Path folder, long bytes) throws IOException {
         long usable = storage.usableBytes(folder);
         if (bytes > usable / 2) {
             throw new IOException(

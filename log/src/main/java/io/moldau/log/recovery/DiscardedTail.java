@@ -22,20 +22,12 @@ public record DiscardedTail(LogSegment segment, int position, long offset, List<
         void keep(DiscardedTail tail) throws IOException;
     }
 
-    /// False for what most crashes leave: zeros, or the start of the next batch.
+    /// Also true for an incomplete batch, as no checksum covers the length that makes it look so.
     public boolean mayHaveRecords() throws IOException {
         if (later.stream().anyMatch(it -> it.sizeInBytes() > 0)) {
             return true;
         }
-        return bytesToCopy() >= RecordBatch.HEADER_SIZE && !isUnfinishedAppend() && !isZeros();
-    }
-
-    private boolean isUnfinishedAppend() throws IOException {
-        var header = ByteBuffer.allocate(RecordBatch.HEADER_SIZE);
-        segment.file().read(header, position);
-        return header.getLong(RecordBatch.BASE_OFFSET_OFFSET) == offset
-                && header.get(RecordBatch.MAGIC_OFFSET) == RecordBatch.MAGIC_V2
-                && header.getInt(RecordBatch.LENGTH_OFFSET) > bytesToCopy() - RecordBatch.LOG_OVERHEAD;
+        return bytesToCopy() >= RecordBatch.HEADER_SIZE && !isZeros();
     }
 
     private boolean isZeros() throws IOException {

@@ -58,6 +58,7 @@ public final class DirectorySpace {
     private volatile State state = UNKNOWN;
 
     private volatile long timesFull;
+    private volatile MarkSettings lastSettings = MarkSettings.DEFAULTS;
 
     // Guarded by this.
     private boolean ranOut;
@@ -235,6 +236,7 @@ public final class DirectorySpace {
     ///
     /// @return what it is now
     public State look(MarkSettings settings, long nowMs) {
+        lastSettings = settings;
         try {
             long usable = storage.usableBytes(path);
             long total = storage.totalBytes(path);
@@ -244,6 +246,12 @@ public final class DirectorySpace {
             LOG.debug("Could not read the free disk space path={}", path, e);
             return state;
         }
+    }
+
+    /// How much can be written before space is short; by the default limits until the first [#look].
+    public long spareBytes() throws IOException {
+        SpaceMarks marks = lastSettings.marks(storage.totalBytes(path));
+        return storage.usableBytes(path) - marks.shortBytes() - marks.reserveBytes();
     }
 
     private synchronized State decide(SpaceMarks marks, long usable, long total, long nowMs) throws IOException {

@@ -14,6 +14,7 @@ import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.MockTime;
 import io.moldau.testing.StagesFaults;
 import io.moldau.wire.record.BatchBuilder;
+import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,7 +23,6 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Fsynced records after the recovery point, with corruption that looks like a torn write.
@@ -78,24 +78,33 @@ class DiscardedTailsTest {
         assertThat(kept()).isEmpty();
     }
 
-    @ParameterizedTest
-    @CsvSource({"-100, 2", "100000, 3"})
-    void anUnfinishedAppendAndZerosAreNotKept(int addedBytes, long endOffset) throws IOException {
+    @Test
+    void zerosAreNotKept() throws IOException {
         writeAndLosePower(3);
-        storage.overwrite(FIRST, Arrays.copyOf(storage.readAll(FIRST), 3 * batchBytes + addedBytes));
+        storage.overwrite(FIRST, Arrays.copyOf(storage.readAll(FIRST), 100_000));
 
-        assertThat(open().getOrCreate(PARTITION, CONFIG).logEndOffset()).isEqualTo(endOffset);
+        assertThat(open().getOrCreate(PARTITION, CONFIG).logEndOffset()).isEqualTo(3);
         assertThat(kept()).isEmpty();
     }
 
     @Test
-    void aLogOpensWithoutSpaceForTheCopy() throws IOException {
+    void aCorruptLengthDoesNotPassForAnUnfinishedAppend() throws IOException {
         writeAndLosePower(3);
-        storage.flipBit(FIRST, 8L * (batchBytes + 1000));
-        storage.capacity(storage.totalBytes(DATA) - storage.usableBytes(DATA) + batchBytes);
+        storage.flipBit(FIRST, 8L * (batchBytes + RecordBatch.LENGTH_OFFSET + 1));
 
         assertThat(open().getOrCreate(PARTITION, CONFIG).logEndOffset()).isEqualTo(1);
-        assertThat(kept()).flatMap(storage::list).isEmpty();
+        assertThat(storage.size(kept().getFirst().resolve(FIRST.getFileName()))).isEqualTo(2L * batchBytes);
+    }
+
+    @Test
+    void aCopyThatWouldLeaveTheDiskShortOfSpaceIsSkippedAndWholeSegmentsAreKept() throws IOException {
+        writeAndLosePower(5);
+        storage.flipBit(FIRST, 8L * (batchBytes + 1000));
+        storage.replace(Path.of("/other"), new byte[885_000], true);
+        storage.capacity(1_000_000);
+
+        assertThat(open().getOrCreate(PARTITION, CONFIG).logEndOffset()).isEqualTo(1);
+        assertThat(kept()).flatMap(storage::list).containsExactly(String.valueOf(SECOND.getFileName()));
     }
 
     private void writeAndLosePower(int batches) throws IOException {

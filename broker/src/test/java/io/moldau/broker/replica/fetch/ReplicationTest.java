@@ -35,7 +35,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Replicas that follow each other: what is acknowledged stays, logs agree, the ISR is what it says.
 class ReplicationTest {
@@ -650,19 +649,26 @@ class ReplicationTest {
         assertThat(broker(1).hazards.all()).isEmpty();
     }
 
-    /// Broker 1 has committed "m2", and a kill has lost that high watermark.
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aTailAboveTheStoredHighWatermarkIsKeptUnlessTheLeaderTookOverDirectly(boolean directly) throws IOException {
-        onlyTheFirstBrokerHasACommittedRecord();
-        broker(1).crash(false);
-        if (!directly) {
+    @CsvSource({"false, false", "true, false", "false, true"})
+    void aTailAboveTheHighWatermarkIsKeptAfterACrashOrAnEpochWithoutALeader(boolean killed, boolean leaderless)
+            throws IOException {
+        start(7, 1, 1, 2);
+        cluster.lead(1, List.of(1, 2));
+        cluster.pass(600);
+        broker(1).produce("m1");
+        cluster.pass(600);
+        broker(2).crash(false);
+        broker(1).produce("m2");
+        if (killed) {
+            broker(1).crash(false);
+            broker(1).restart();
+        }
+        if (leaderless) {
             cluster.lead(-1, List.of());
         }
-        theSecondBrokerLeads();
 
-        broker(1).restart();
-        cluster.pass(3000);
+        theSecondBrokerLeads();
 
         assertThat(broker(1).values()).containsExactly("m1");
         assertThat(broker(1).hazards.all()).isEmpty();
@@ -675,7 +681,7 @@ class ReplicationTest {
                         .forEach((_, bytes) -> kept.add(new String(bytes, StandardCharsets.ISO_8859_1)));
             }
         }
-        assertThat(kept).hasSize(directly ? 0 : 1).allMatch(it -> it.contains("m2") && !it.contains("m1"));
+        assertThat(kept).hasSize(killed || leaderless ? 1 : 0).allMatch(it -> it.contains("m2") && !it.contains("m1"));
     }
 
     @Test
