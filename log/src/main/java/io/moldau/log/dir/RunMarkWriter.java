@@ -91,6 +91,7 @@ final class RunMarkWriter {
         overwrite(storage, markFile, mark.toBytes(), durable);
         if (registers) {
             storage.delete(directory.path().resolve(LastStop.FILE_NAME));
+            storage.delete(directory.path().resolve(RunMarks.FAILED_WITNESS));
             storage.syncDirectory(directory.path());
         }
         if (durable) {

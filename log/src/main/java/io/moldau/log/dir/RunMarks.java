@@ -32,6 +32,9 @@ public final class RunMarks {
     static final String MARK = "moldau-run";
     static final String WITNESS = "moldau-run-witness";
 
+    /// The witness of a directory that has failed, until the next registration. It proves nothing else.
+    static final String FAILED_WITNESS = WITNESS + ".failed";
+
     /// No registration has this broker epoch.
     static final long INVALIDATED = 0;
 
@@ -208,6 +211,11 @@ public final class RunMarks {
     /// A disk that reported an error may have dropped writes, although the machine keeps running.
     void failed(Path directory) {
         try {
+            storage.rename(directory.resolve(WITNESS), directory.resolve(FAILED_WITNESS));
+        } catch (IOException e) {
+            LOG.debug("The run witness of a failed log directory cannot be renamed path={}", directory, e);
+        }
+        try {
             storage.delete(directory.resolve(WITNESS));
             storage.delete(directory.resolve(LastStop.FILE_NAME));
         } catch (IOException e) {
@@ -218,9 +226,12 @@ public final class RunMarks {
         }
     }
 
-    /// Whether the directory has failed, or an operator has declared that it may have lost writes.
+    /// Whether an operator has declared that the directory may have lost writes. A failure does not count: such a disk
+    /// is likely to have corrupt records, and a recovery as after a power loss would truncate all that follow them.
     static boolean lacksWitness(LogStorage storage, Path directory) throws IOException {
-        return storage.existsOrThrow(directory.resolve(MARK)) && !storage.existsOrThrow(directory.resolve(WITNESS));
+        return storage.existsOrThrow(directory.resolve(MARK))
+                && !storage.existsOrThrow(directory.resolve(WITNESS))
+                && !storage.existsOrThrow(directory.resolve(FAILED_WITNESS));
     }
 
     private long nextCount() {

@@ -74,6 +74,40 @@ class ReattachedVolumeTest {
         }
     }
 
+    @Test
+    void aCorruptBatchInAFailedDirectoryCostsNoLaterRecord() throws IOException {
+        failAfter(10);
+        storage.flipTwoBits(SegmentFiles.path(DATA.resolve("t-0"), 0, SegmentFiles.LOG), 100);
+
+        try (LogDirs next = open()) {
+            assertThat(next.runMarks().directoryRuns()).singleElement().matches(run -> !run.hasWitness());
+            assertThat(next.getOrCreate(PARTITION, LogConfig.DEFAULTS).logEndOffset())
+                    .isEqualTo(10);
+        }
+    }
+
+    @Test
+    void anEarlierFailureDoesNotHideADeletedWitness() throws IOException {
+        failAfter(1);
+        assertThat(RunMarks.lacksWitness(storage, DATA)).isFalse();
+        open().runMarks().registered(2);
+
+        storage.delete(DATA.resolve(RunMarks.WITNESS));
+
+        assertThat(RunMarks.lacksWitness(storage, DATA)).isTrue();
+    }
+
+    private void failAfter(int batches) throws IOException {
+        LogDirs dirs = open();
+        dirs.runMarks().registered(1);
+        for (int i = 0; i < batches; i++) {
+            append(dirs);
+        }
+        dirs.checkpoint();
+        dirs.directoryAt(DATA).fail("Writing failed", new IOException("Input/output error"));
+        storage.killProcess();
+    }
+
     private LogDirs open() throws IOException {
         return LogDirs.open(List.of(DATA), storage, time, LogDirsConfig.defaults(new Random(1)), LogMetrics.NONE);
     }

@@ -15,7 +15,7 @@ public enum FileFormat {
     /// Includes the formula of the log digests in it.
     LOG_JOURNAL("moldau-log-checkpoint|moldau-log-journal-\\d+", 1, 1),
     /// The witness belongs to its mark, and other content in it only proves nothing.
-    RUN_MARK("moldau-run|moldau-run-witness", 1, 1),
+    RUN_MARK("moldau-run|moldau-run-witness(\\.failed)?", 1, 1),
     /// Written at every level: earlier releases ignore it.
     RUN_VOLUME("moldau-run-volume", 1, 1),
 
