@@ -188,10 +188,22 @@ final class LogDump {
                 segment.nextOffset = Math.max(segment.nextOffset, batch.nextOffset());
                 long end = position + batch.sizeInBytes();
                 // A corrupt length can span intact batches.
-                position = sound ? end : nextIntact(log, file, position + 1, end);
+                position = sound || beginsAt(file, end, batch.nextOffset())
+                        ? end
+                        : nextIntact(log, file, position + 1, end);
             }
         }
         return segment;
+    }
+
+    private static boolean beginsAt(LogFile file, long position, long baseOffset) throws IOException {
+        var stored = ByteBuffer.allocate(Long.BYTES);
+        try {
+            return file.read(stored, position) == Long.BYTES && stored.getLong(0) == baseOffset;
+        } catch (DiskException e) {
+            e.throwUnlessReadError();
+            return false;
+        }
     }
 
     private long nextIntact(Path log, LogFile file, long from, long to) throws IOException {

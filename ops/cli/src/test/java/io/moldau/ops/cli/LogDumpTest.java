@@ -129,6 +129,23 @@ class LogDumpTest {
     }
 
     @Test
+    void aCorruptBatchWhoseLengthIsConfirmedIsNotSearched() throws Exception {
+        var inner = new ByteArrayOutputStream();
+        write(inner, batch(99, "inside a value"));
+        var bytes = new ByteArrayOutputStream();
+        ByteBuffer outer = new BatchBuilder()
+                .baseOffset(5)
+                .append(1000, null, inner.toByteArray())
+                .build();
+        write(bytes, outer.putInt(RecordBatch.CRC_OFFSET, 0));
+        write(bytes, batch(6, "c"));
+        Files.write(log, bytes.toByteArray());
+
+        assertThat(typed.run("log dump --records " + log)).isEqualTo(1);
+        assertThat(typed.out()).contains("checksum: WRONG", "value: c").doesNotContain("inside a value");
+    }
+
+    @Test
     void aTornEndIsFound() throws Exception {
         byte[] bytes = Files.readAllBytes(log);
         Files.write(log, java.util.Arrays.copyOf(bytes, bytes.length - 3));
