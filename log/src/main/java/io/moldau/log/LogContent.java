@@ -1,5 +1,6 @@
 package io.moldau.log;
 
+import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
 import io.moldau.log.recovery.LoadedLog;
 import io.moldau.log.recovery.LogLoader;
@@ -311,7 +312,10 @@ final class LogContent {
                 .findingBatchesWith(SegmentCheck::find)
                 .keepingTailsWith(tail -> home.place()
                         .journal()
-                        .beforeDiscarding(partition(), tail, environment.time().milliseconds()))
+                        .beforeDiscarding(
+                                new TopicIdPartition(home.topicId(), partition()),
+                                tail,
+                                environment.time().milliseconds()))
                 .load();
     }
 

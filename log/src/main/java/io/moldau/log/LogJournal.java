@@ -1,6 +1,6 @@
 package io.moldau.log;
 
-import io.moldau.common.TopicPartition;
+import io.moldau.common.TopicIdPartition;
 import io.moldau.log.recovery.DiscardedTail;
 import io.moldau.log.space.DirectorySpace;
 import io.moldau.log.storage.DiskException;
@@ -18,7 +18,7 @@ public interface LogJournal {
     void beforeTruncation(PartitionLog log, long offset) throws IOException;
 
     /// A recovery is about to remove the end of the partition's log. May move the files of the later segments away.
-    default void beforeDiscarding(TopicPartition partition, DiscardedTail tail, long nowMs) throws IOException {}
+    default void beforeDiscarding(TopicIdPartition partition, DiscardedTail tail, long nowMs) throws IOException {}
 
     /// The log begins at `offset` from now on; durable on return.
     void logStartAdvanced(PartitionLog log, long offset) throws IOException;

@@ -40,6 +40,9 @@ public interface LogMetrics {
     /// @param doomedBytes how much the logs have let go of whose files are still there
     default void retentionLooked(int heldByFuture, long doomedBytes) {}
 
+    /// How many truncated tails and replaced corrupt logs are being kept for a week.
+    default void expiringCopies(int folders) {}
+
     /// An index was missing or wrong and was built again from its data file.
     default void indexRebuilt(TopicPartition partition) {}
 

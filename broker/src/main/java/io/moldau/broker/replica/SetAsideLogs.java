@@ -25,7 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Decides whether the logs that [LogRenewal] has set aside may be deleted, and reports those whose replacement has
-/// stalled. Called periodically by one thread that may wait for the disk.
+/// stalled. Also has the kept copies of purged topics deleted. Called periodically by one thread that may wait for the
+/// disk.
 final class SetAsideLogs {
 
     private static final Logger LOG = LoggerFactory.getLogger(SetAsideLogs.class);
@@ -95,6 +96,10 @@ final class SetAsideLogs {
             }
         }
         pending.forEach(this::report);
+        MetadataImage image = partitions.image();
+        if (!image.isRecoveryUnfinished()) {
+            logs.expireCopiesOf(image.history().deletedTopics());
+        }
     }
 
     /// For more copies in the directory of this log. A stalled copy takes no more space, and must not block the others.

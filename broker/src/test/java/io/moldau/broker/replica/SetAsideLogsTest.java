@@ -14,6 +14,7 @@ import io.moldau.metadata.partition.LeaderRecoveryState;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.RegisterBrokerRecord;
+import io.moldau.metadata.record.TopicRecord;
 import io.moldau.testing.MockTime;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -197,6 +198,27 @@ class SetAsideLogsTest {
 
         assertThat(local.logs.corruptLogs().pending()).isEmpty();
         assertThat(local.logs.strays().values()).allMatch(List::isEmpty);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 0", "false, 2"})
+    void keptCopiesAreDeletedWithTheirOwnTopicOnly(boolean own, int left) {
+        local.logs.keepDiscarded(local.append(1), 0);
+        local.logs.corruptLogs().release(local.logs.corruptLogs().pending().getFirst());
+        local.logs.runMaintenance(time.milliseconds());
+        Uuid other = new Uuid(5, 5);
+        local.publish(MetadataRecords.of(TopicRecord.newBuilder()
+                .setName("other")
+                .setTopicId(MetadataRecords.id(other))
+                .build()));
+
+        local.deleteTopic(own ? TOPIC : other);
+        lookAfterMinutes(0);
+        local.logs.runMaintenance(time.milliseconds());
+
+        assertThat(storage.list(Path.of("/data")))
+                .filteredOn(name -> name.endsWith("-stray"))
+                .hasSize(left);
     }
 
     @Test

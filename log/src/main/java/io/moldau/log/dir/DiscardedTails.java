@@ -1,8 +1,11 @@
 package io.moldau.log.dir;
 
+import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
 import io.moldau.log.PartitionLog;
+import io.moldau.log.dir.TruncatedCopies.SpaceCheck;
 import io.moldau.log.recovery.DiscardedTail;
+import io.moldau.log.recovery.PartitionMetadataFile;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.space.DirectorySpace;
@@ -10,6 +13,7 @@ import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.OutOfDescriptorsException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +28,7 @@ final class DiscardedTails {
     private final Path logDir;
     private final DirectorySpace space;
     private final Consumer<Path> deleteLater;
+    private final AtomicLong claimedBytes = new AtomicLong();
 
     DiscardedTails(LogStorage storage, DirectorySpace space, Consumer<Path> deleteLater) {
         this.storage = storage;
@@ -33,21 +38,40 @@ final class DiscardedTails {
     }
 
     private interface Content {
-        void writeTo(Path folder) throws IOException;
+        void writeTo(Path folder, SpaceCheck check) throws IOException;
+    }
+
+    /// The space of one copy in progress, so that two copies do not count on the same free bytes.
+    private final class Claim implements SpaceCheck, AutoCloseable {
+        private long own;
+
+        /// A disk that is short of space deletes these folders, and purges the trash.
+        @Override
+        public void require(long bytes) throws IOException {
+            own += bytes;
+            if (claimedBytes.addAndGet(bytes) > space.spareBytes()) {
+                throw new IOException("a copy of " + bytes + " bytes would leave the disk short of space");
+            }
+        }
+
+        @Override
+        public void close() {
+            claimedBytes.addAndGet(-own);
+        }
     }
 
     /// For a recovery.
     ///
     /// @throws OutOfDescriptorsException so that the recovery is repeated
-    void keep(TopicPartition partition, DiscardedTail tail, long nowMs) throws OutOfDescriptorsException {
+    void keep(TopicIdPartition partition, DiscardedTail tail, long nowMs) throws OutOfDescriptorsException {
         try {
             if (tail.mayHaveRecords()) {
-                writeFolder(partition, tail.offset(), nowMs, folder -> move(tail, folder));
+                writeFolder(partition, tail.offset(), nowMs, (folder, check) -> move(tail, folder, check));
             }
         } catch (OutOfDescriptorsException e) {
             throw e;
         } catch (IOException e) {
-            failed(partition, e);
+            failed(partition.topicPartition(), e);
         }
     }
 
@@ -57,50 +81,50 @@ final class DiscardedTails {
             if (view != null) {
                 var copies = new TruncatedCopies(storage);
                 writeFolder(
-                        log.topicPartition(),
+                        new TopicIdPartition(log.topicId(), log.topicPartition()),
                         offset,
                         nowMs,
-                        folder -> copies.copySegments(view.segments(), offset, folder, this::requireSpace));
+                        (folder, check) -> copies.copySegments(view.segments(), offset, folder, check));
             }
         } catch (IOException e) {
             failed(log.topicPartition(), e);
         }
     }
 
-    private void move(DiscardedTail tail, Path folder) throws IOException {
+    private void move(DiscardedTail tail, Path folder, SpaceCheck check) throws IOException {
         // Newest first, so that a kill leaves no gap in the log.
         for (LogSegment segment : tail.later().reversed()) {
             storage.rename(segment.path(), folder.resolve(segment.path().getFileName()));
         }
         if (tail.bytesToCopy() > 0) {
-            requireSpace(tail.bytesToCopy());
+            check.require(tail.bytesToCopy());
             TruncatedCopies.copy(storage, tail.segment(), tail.position(), folder);
         }
     }
 
-    /// A disk that is short of space deletes these folders, and purges the trash.
-    private void requireSpace(long bytes) throws IOException {
-        if (bytes > space.spareBytes()) {
-            throw new IOException("a copy of " + bytes + " bytes would leave the disk short of space");
-        }
-    }
-
-    /// One at a time, so that two copies do not count on the same free space.
-    private synchronized void writeFolder(TopicPartition partition, long offset, long nowMs, Content content)
-            throws IOException {
-        Path folder = logDir.resolve(FolderNames.discardedName(partition, nowMs));
-        for (long laterMs = nowMs + 1; storage.existsOrThrow(folder); laterMs++) {
-            folder = logDir.resolve(FolderNames.discardedName(partition, laterMs));
-        }
-        storage.createDirectories(folder);
-        try {
+    /// Holds no lock while it fsyncs, because a broker that returns after a kill can have a tail in every log.
+    private void writeFolder(TopicIdPartition id, long offset, long nowMs, Content content) throws IOException {
+        TopicPartition partition = id.topicPartition();
+        Path folder = createFolder(partition, nowMs);
+        try (var claim = new Claim()) {
             storage.syncDirectory(logDir);
-            content.writeTo(folder);
+            // First, so that a purge of the topic finds whatever records get here.
+            PartitionMetadataFile.createDurably(storage, folder, id.topicId());
+            content.writeTo(folder, claim);
             storage.syncDirectory(folder);
             LOG.warn("A truncated tail is kept for a week partition={} offset={} folder={}", partition, offset, folder);
         } finally {
             deleteLater.accept(folder);
         }
+    }
+
+    private synchronized Path createFolder(TopicPartition partition, long nowMs) throws IOException {
+        Path folder = logDir.resolve(FolderNames.discardedName(partition, nowMs));
+        for (long laterMs = nowMs + 1; storage.existsOrThrow(folder); laterMs++) {
+            folder = logDir.resolve(FolderNames.discardedName(partition, laterMs));
+        }
+        storage.createDirectories(folder);
+        return folder;
     }
 
     private static void failed(TopicPartition partition, IOException cause) {

@@ -1,17 +1,23 @@
 package io.moldau.log.dir;
 
 import io.moldau.common.TopicPartition;
+import io.moldau.common.Uuid;
 import io.moldau.common.time.Durations;
 import io.moldau.common.time.Time;
+import io.moldau.log.recovery.PartitionMetadataFile;
 import io.moldau.log.space.SpaceLevel;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,7 +27,12 @@ final class DoomedFolders {
 
     private static final Logger LOG = LoggerFactory.getLogger(DoomedFolders.class);
 
-    private record Folder(Path path, LogDirectory owner, long deleteAtMs) {}
+    /// @param topicId of a copy that is kept for a week ([Uuid#ZERO] if unknown), null for any other folder
+    private record Folder(
+            Path path,
+            LogDirectory owner,
+            long deleteAtMs,
+            @Nullable Uuid topicId) {}
 
     private final LogStorage storage;
     private final Time time;
@@ -33,19 +44,50 @@ final class DoomedFolders {
     }
 
     void add(Path path, LogDirectory owner, long delayMs) {
-        folders.add(new Folder(path, owner, Durations.afterMs(time.milliseconds(), delayMs)));
+        folders.add(new Folder(path, owner, Durations.afterMs(time.milliseconds(), delayMs), null));
     }
 
     /// Takes the time of the deletion from the folder's name.
     void addByName(Path path, LogDirectory owner) {
-        folders.add(new Folder(path, owner, FolderNames.deleteAtMs(path, time.milliseconds())));
+        long nowMs = time.milliseconds();
+        long deleteAtMs = FolderNames.deleteAtMs(path, nowMs);
+        folders.add(new Folder(path, owner, deleteAtMs, deleteAtMs > nowMs ? topicIdOf(path) : null));
     }
 
-    void expireDamagedCopies(TopicPartition partition, long nowMs) {
-        for (var earlier : List.copyOf(folders)) {
-            if (FolderNames.isDamagedCopyOf(earlier.path(), partition) && folders.remove(earlier)) {
-                folders.add(new Folder(earlier.path(), earlier.owner(), nowMs));
-            }
+    private Uuid topicIdOf(Path copy) {
+        try {
+            return PartitionMetadataFile.read(storage, copy);
+        } catch (IOException e) {
+            LOG.warn(
+                    "A copy's topic id cannot be read, so a purge does not delete it path={} cause={}",
+                    copy,
+                    e.toString());
+            return Uuid.ZERO;
+        }
+    }
+
+    /// How many folders are kept for a week.
+    int copies() {
+        return (int) folders.stream().filter(it -> it.topicId() != null).count();
+    }
+
+    void expireDamagedCopies(TopicPartition partition) {
+        expire(folder -> FolderNames.isDamagedCopyOf(folder.path(), partition));
+    }
+
+    void expireCopiesOf(Collection<Uuid> topicIds) {
+        if (!topicIds.isEmpty() && copies() > 0) {
+            var ids = new HashSet<>(topicIds);
+            expire(folder -> ids.contains(folder.topicId()));
+        }
+    }
+
+    private void expire(Predicate<Folder> which) {
+        var expired = new ArrayList<Folder>();
+        folders.removeIf(folder -> folder.topicId() != null && which.test(folder) && expired.add(folder));
+        for (var folder : expired) {
+            LOG.info("Deleting a copy of records that is no longer needed path={}", folder.path());
+            add(folder.path(), folder.owner(), 0);
         }
     }
 
@@ -58,8 +100,8 @@ final class DoomedFolders {
             }
             if (!next.owner().isOnline() || delete(next, mayGoOn)) {
                 left.remove();
-                if (next.owner().isOnline() && FolderNames.deleteAtMs(next.path(), nowMs) > nowMs) {
-                    LOG.warn("A copy of records was deleted before it was a week old path={}", next.path());
+                if (next.owner().isOnline() && next.topicId() != null && next.deleteAtMs() > nowMs) {
+                    LOG.warn("A copy of records was deleted early, as disk space is short path={}", next.path());
                 }
             }
         }

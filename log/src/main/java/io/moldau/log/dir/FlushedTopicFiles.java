@@ -26,8 +26,7 @@ import org.slf4j.event.Level;
 /// each log directory. A topic's current setting does not show that: the broker may have run with another.
 ///
 /// The file is overwritten in place, which rarely needs free space. It has no checksum, since a torn or corrupt line
-/// names
-/// no topic, or one that was still flushed. Thread-safe.
+/// names no topic, or one that was still flushed. Thread-safe.
 public final class FlushedTopicFiles {
 
     static final String FILE_NAME = "moldau-flushed-topics";

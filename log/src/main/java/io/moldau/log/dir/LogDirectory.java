@@ -291,7 +291,7 @@ final class LogDirectory implements LogJournal {
     }
 
     @Override
-    public void beforeDiscarding(TopicPartition partition, DiscardedTail tail, long nowMs) throws IOException {
+    public void beforeDiscarding(TopicIdPartition partition, DiscardedTail tail, long nowMs) throws IOException {
         discarded.keep(partition, tail, nowMs);
     }
 

@@ -546,6 +546,11 @@ public final class LogDirs implements AutoCloseable {
                 .keep(log, offset, environment.time().milliseconds());
     }
 
+    /// Has maintenance delete these topics' truncated tails and replaced corrupt logs without waiting for a week.
+    public void expireCopiesOf(Collection<Uuid> purgedTopics) {
+        doomed.expireCopiesOf(purgedTopics);
+    }
+
     /// The logs that [#setAsideCorrupt] has set aside, also in earlier runs.
     public CorruptLogs corruptLogs() {
         return corruptLogs;
@@ -567,7 +572,7 @@ public final class LogDirs implements AutoCloseable {
             return null;
         }
         long nowMs = environment.time().milliseconds();
-        doomed.expireDamagedCopies(partition, nowMs);
+        doomed.expireDamagedCopies(partition);
         long highWatermark = log.lastKnownHighWatermark();
         int leaderEpoch = corruptLogs.epochAt(log, highWatermark - 1);
         CorruptLogs.markEnd(log);
@@ -665,6 +670,7 @@ public final class LogDirs implements AutoCloseable {
         runMarks.advance();
         directories.forEach(this::scheduleDeletions);
         maintenance.runOnce(nowMs);
+        environment.metrics().expiringCopies(doomed.copies());
     }
 
     /// Makes everything durable.

@@ -34,6 +34,14 @@ public final class PartitionMetadataFile {
         }
     }
 
+    /// As [#create], and fsyncs the file but not its name.
+    public static void createDurably(LogStorage storage, Path directory, Uuid topicId) throws IOException {
+        try (var file = storage.open(directory.resolve(FILE_NAME), LogStorage.Access.CREATE)) {
+            file.write(ByteBuffer.wrap(content(topicId)), 0);
+            file.force();
+        }
+    }
+
     private static byte[] content(Uuid topicId) {
         return ("version: 0\ntopic_id: " + topicId + "\n").getBytes(StandardCharsets.UTF_8);
     }

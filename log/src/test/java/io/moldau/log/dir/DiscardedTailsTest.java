@@ -39,6 +39,7 @@ class DiscardedTailsTest {
     private final MockTime time = new MockTime();
     private final SimulatedStorage storage = new SimulatedStorage(time, new Random(3));
     private int batchBytes;
+    private int reportedCopies;
 
     @Test
     void everyTruncatedByteSurvivesAnotherPowerLoss() throws IOException {
@@ -79,6 +80,23 @@ class DiscardedTailsTest {
     }
 
     @Test
+    void theFolderIsCountedUntilItsTopicIsPurgedAfterAnotherPowerLoss() throws IOException {
+        writeAndLosePower(3);
+        storage.flipBit(FIRST, 8L * 1000);
+        open();
+        storage.cutPower(SimulatedStorage.Unforced.LOST);
+        LogDirs dirs = open();
+        dirs.runMaintenance(time.milliseconds());
+        assertThat(reportedCopies).isEqualTo(1);
+
+        dirs.expireCopiesOf(List.of(PARTITION.topicId()));
+        dirs.runMaintenance(time.milliseconds());
+
+        assertThat(kept()).isEmpty();
+        assertThat(reportedCopies).isZero();
+    }
+
+    @Test
     void zerosAreNotKept() throws IOException {
         writeAndLosePower(3);
         storage.overwrite(FIRST, Arrays.copyOf(storage.readAll(FIRST), 100_000));
@@ -104,7 +122,9 @@ class DiscardedTailsTest {
         storage.capacity(1_000_000);
 
         assertThat(open().getOrCreate(PARTITION, CONFIG).logEndOffset()).isEqualTo(1);
-        assertThat(kept()).flatMap(storage::list).containsExactly(String.valueOf(SECOND.getFileName()));
+        assertThat(kept())
+                .flatMap(storage::list)
+                .containsExactly(String.valueOf(SECOND.getFileName()), "partition.metadata");
     }
 
     private void writeAndLosePower(int batches) throws IOException {
@@ -128,6 +148,12 @@ class DiscardedTailsTest {
     }
 
     private LogDirs open() throws IOException {
-        return LogDirs.open(List.of(DATA), storage, time, LogDirsConfig.defaults(new Random(1)), LogMetrics.NONE);
+        var metrics = new LogMetrics() {
+            @Override
+            public void expiringCopies(int folders) {
+                reportedCopies = folders;
+            }
+        };
+        return LogDirs.open(List.of(DATA), storage, time, LogDirsConfig.defaults(new Random(1)), metrics);
     }
 }

@@ -92,6 +92,9 @@ final class LogCatalog {
             "Bytes of expired segments whose files were not yet deleted at the last retention check.");
     static final MetricDefinition CUT_BYTES =
             counter("moldau_log_cut_bytes_total", "Bytes of torn batches truncated by log recovery.");
+    static final MetricDefinition EXPIRING_COPIES = gauge(
+            "moldau_log_expiring_copies",
+            "Folders with a truncated tail or a replaced corrupt log, each kept for a week.");
     static final MetricDefinition INDEX_REBUILDS =
             counter("moldau_log_index_rebuilds_total", "Missing or corrupt indexes that were rebuilt.");
     static final MetricDefinition DAMAGES_FOUND =
@@ -161,6 +164,7 @@ final class LogCatalog {
             RECOVERIES,
             RECOVERED_BYTES,
             CUT_BYTES,
+            EXPIRING_COPIES,
             INDEX_REBUILDS,
             DAMAGES_FOUND,
             DAMAGES,

@@ -32,6 +32,7 @@ final class LogRecorder implements LogMetrics, MetricSource {
     private final LongAdder damagesFound = new LongAdder();
     private final LongAdder mended = new LongAdder();
     private final LongAdder scrubbed = new LongAdder();
+    private volatile int expiringCopies;
     private volatile int damaged;
     private volatile int hopeless;
     private volatile double dirtiest;
@@ -89,6 +90,11 @@ final class LogRecorder implements LogMetrics, MetricSource {
     @Override
     public void retentionLooked(int heldByFuture, long doomedBytes) {
         retention = new Retention(heldByFuture, doomedBytes);
+    }
+
+    @Override
+    public void expiringCopies(int folders) {
+        expiringCopies = folders;
     }
 
     @Override
@@ -165,6 +171,7 @@ final class LogRecorder implements LogMetrics, MetricSource {
         into.add(LogCatalog.RECOVERIES, recoveries);
         into.add(LogCatalog.RECOVERED_BYTES, recoveredBytes);
         into.add(LogCatalog.CUT_BYTES, cutBytes);
+        into.add(LogCatalog.EXPIRING_COPIES, expiringCopies);
         into.add(LogCatalog.INDEX_REBUILDS, indexes);
         into.add(LogCatalog.DAMAGES_FOUND, damagesFound);
         into.add(LogCatalog.DAMAGES, damaged);
