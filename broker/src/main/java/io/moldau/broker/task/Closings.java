@@ -5,6 +5,7 @@ import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +53,18 @@ public final class Closings implements AutoCloseable {
             executor.shutdown();
             if (!executor.awaitTermination(SECONDS_TO_END, TimeUnit.SECONDS)) {
                 executor.shutdownNow();
+            }
+        });
+    }
+
+    /// As [#addExecutor], for threads that may use a log. An interrupt would close the log's file for every thread, and
+    /// take its directory offline, so a task that takes longer runs on.
+    void addUninterrupted(String what, ThreadPoolExecutor executor) {
+        add(what, () -> {
+            executor.shutdown();
+            if (!executor.awaitTermination(SECONDS_TO_END, TimeUnit.SECONDS)) {
+                executor.getQueue().clear();
+                LOG.warn("The shutdown continues beside a task that is still running part=\"{}\"", what);
             }
         });
     }

@@ -57,7 +57,7 @@ public final class NodeThreads implements BackgroundTasks {
         ThreadPoolExecutor executor = new ThreadPoolExecutor(
                 threads, threads, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), thread(name));
         executor.allowCoreThreadTimeOut(true);
-        closings.addExecutor(name + " threads", executor);
+        closings.addUninterrupted(name + " threads", executor);
         return executor;
     }
 
@@ -87,7 +87,7 @@ public final class NodeThreads implements BackgroundTasks {
             var thread = new ScheduledThreadPoolExecutor(1, thread("maintenance"));
             thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
             maintenance = thread;
-            closings.addExecutor("maintenance", maintenance);
+            closings.addUninterrupted("maintenance", thread);
         }
         repeat(maintenance, TimeUnit.MILLISECONDS.toNanos(intervalMs), () -> {
             try {

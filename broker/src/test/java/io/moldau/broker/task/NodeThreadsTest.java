@@ -6,8 +6,11 @@ import io.moldau.common.FaultHandler;
 import io.moldau.common.FaultHandler.Recording.Fault;
 import io.moldau.common.time.SystemTime;
 import io.moldau.testing.Await;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class NodeThreadsTest {
 
@@ -29,6 +32,32 @@ class NodeThreadsTest {
                     () -> faults.faults().stream().map(Fault::where).distinct().count() == 2);
         }
         assertThat(faults.faults()).allMatch(it -> it.cause() instanceof StackOverflowError);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStopDoesNotInterruptATaskThatOutlastsIt(boolean periodic) throws Exception {
+        var closings = new Closings();
+        var threads = new NodeThreads(closings, 1, new SystemTime(), new FaultHandler.Recording());
+        var begun = new CompletableFuture<Void>();
+        var fsync = new CompletableFuture<Void>();
+        var interrupted = new CompletableFuture<Boolean>();
+        Runnable task = () -> {
+            begun.complete(null);
+            fsync.join();
+            interrupted.complete(Thread.currentThread().isInterrupted());
+        };
+        if (periodic) {
+            threads.every(1, "flush", task);
+        } else {
+            threads.pool("flush", 1).execute(task);
+        }
+        begun.get();
+
+        closings.close();
+        fsync.complete(null);
+
+        assertThat(interrupted.get()).isFalse();
     }
 
     @Test

@@ -77,7 +77,7 @@ final class LogDirJournal {
     /// States of logs that are not in the file yet, so that a checkpoint of many logs takes few writes.
     private final ByteArrayOutputStream deferred = new ByteArrayOutputStream();
     private long notes;
-    private boolean abandoned;
+    private volatile boolean abandoned;
     // Written by whoever forces; notes up to this one are durable.
     private volatile long forcedNotes;
     // The last note by which a log stopped being foreign.
@@ -570,6 +570,10 @@ final class LogDirJournal {
         abandon();
         deleteJournalsBefore(Long.MAX_VALUE);
         storage.syncDirectory(logDir);
+    }
+
+    boolean isClosed() {
+        return abandoned;
     }
 
     synchronized void abandon() throws IOException {

@@ -61,6 +61,9 @@ final class LogDirectory implements LogJournal {
     private final DirectorySpace space;
     private final BadSectors badSectors;
     private final DiscardedTails discarded;
+    private final Object checkpointLock = new Object();
+    // Written under checkpointLock.
+    private volatile boolean closing;
     // A log announces only its first change after each save, so it counts as being written to until the next.
     private volatile boolean writtenSinceSave;
     private final AtomicBoolean writtenSinceAsked = new AtomicBoolean();
@@ -470,7 +473,10 @@ final class LogDirectory implements LogJournal {
 
     StorageException fail(String what, IOException cause) {
         var offline = new LogDirState.Offline(path, cause);
-        if (goOffline(offline)) {
+        if (closing && journal != null && journal.isClosed()) {
+            // Every log is on disk, and a failure would cost the replicas their eligibility.
+            LOG.warn("An operation failed after its log directory was closed path={} cause={}", path, cause.toString());
+        } else if (goOffline(offline)) {
             LOG.error("Log directory is offline until the next start path={}", path, cause);
             listener.failed(offline);
         }
@@ -515,9 +521,19 @@ final class LogDirectory implements LogJournal {
 
     /// Writes down the state of those of these logs that are here and have changed.
     void save(Iterable<PartitionLog> logs) {
-        if (!isOnline()) {
-            return;
+        whileOpen(() -> saveChanged(logs));
+    }
+
+    /// A round of maintenance can outlast the wait for it at a stop. It must not overwrite the stop's files.
+    private void whileOpen(Runnable step) {
+        synchronized (checkpointLock) {
+            if (isOnline() && !closing) {
+                step.run();
+            }
         }
+    }
+
+    private void saveChanged(Iterable<PartitionLog> logs) {
         if (writtenSinceSave) {
             writtenSinceSave = false;
             writtenSinceAsked.set(true);
@@ -573,9 +589,10 @@ final class LogDirectory implements LogJournal {
 
     /// Writes the files that Kafka would look at.
     void writeOffsetCheckpoints(Iterable<PartitionLog> logs) {
-        if (!isOnline()) {
-            return;
-        }
+        whileOpen(() -> writeOffsets(logs));
+    }
+
+    private void writeOffsets(Iterable<PartitionLog> logs) {
         var checkpoints = new KafkaCheckpoints();
         for (var log : logs) {
             if (log.isInDoubt()) {
@@ -605,6 +622,9 @@ final class LogDirectory implements LogJournal {
     /// @param inDoubt of which partitions the logs are left as they are
     void close(List<PartitionLog> logs, long brokerEpoch, Predicate<TopicPartition> inDoubt) {
         if (isOnline()) {
+            synchronized (checkpointLock) {
+                closing = true;
+            }
             if (space.level() == SpaceLevel.FULL) {
                 space.makeRoom();
             }

@@ -1,6 +1,7 @@
 package io.moldau.log.dir;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
@@ -221,6 +222,19 @@ class RunMarksTest {
             dirs.checkpoint();
             kill(dirs);
         }
+    }
+
+    @Test
+    void maintenanceThatOutlastsACleanStopChangesNoFile() throws IOException {
+        LogDirs dirs = run(storage, DATA);
+        var compacted = dirs.getOrCreate(PARTITION, LogConfig.DEFAULTS);
+        dirs.close(7);
+        var stopped = storage.files(DATA);
+
+        dirs.checkpoint();
+        assertThatThrownBy(() -> dirs.directoryAt(DATA).saveDurably(compacted)).hasMessageContaining("is closed");
+
+        assertThat(storage.files(DATA)).containsExactlyInAnyOrderEntriesOf(stopped);
     }
 
     @Test
