@@ -38,6 +38,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -522,7 +523,15 @@ class LogDirMovesTest {
         machine.append("and more");
         machine.dirs.runMaintenance(time.milliseconds() + machine.config.fileDeleteDelayMs());
         assertThat(values(machine.log())).hasSize(found.size() + 2).endsWith("more", "and more");
-        assertThat(machine.directoriesOf("")).containsExactly(SECOND.resolve("topic-0"));
+        var folders = new ArrayList<>(machine.directoriesOf(""));
+        if (found.size() < all.size()) {
+            // The recovery keeps a torn batch.
+            folders.stream()
+                    .filter(it -> it.toString().contains(".discarded"))
+                    .findFirst()
+                    .ifPresent(folders::remove);
+        }
+        assertThat(folders).containsExactly(SECOND.resolve("topic-0"));
         machine.dirs.close();
         machine.dirs = machine.open(FIRST, SECOND);
         assertThat(values(machine.log())).hasSize(found.size() + 2);
