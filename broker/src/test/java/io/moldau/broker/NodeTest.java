@@ -447,6 +447,18 @@ class NodeTest {
                     () -> Files.readAllLines(data.resolve("moldau-flushed-topics"))
                             .contains(id));
             assertThat(other.resolve("new/__cluster_metadata")).isNotEmptyDirectory();
+
+            alter(
+                    admin,
+                    new ConfigResource(ConfigResource.Type.TOPIC, "orders"),
+                    "moldau.durability",
+                    "replicated",
+                    AlterConfigOp.OpType.SET);
+
+            Await.until(
+                    "the topic to leave the list",
+                    () -> !Files.readAllLines(data.resolve("moldau-flushed-topics"))
+                            .contains(id));
         }
     }
 }
