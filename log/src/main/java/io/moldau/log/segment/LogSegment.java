@@ -86,7 +86,8 @@ public final class LogSegment {
             throws IOException {
         var path = SegmentFiles.path(directory, baseOffset, SegmentFiles.LOG + suffix);
         var file = storage.openLongLived(path, LogStorage.Access.CREATE);
-        if (file.size() > 0) {
+        // By its name: the idle file may be closed by now, and a roll that gets no descriptor must not leave it behind.
+        if (storage.size(path) > 0) {
             file.truncate(0);
         }
         // Left by an earlier segment of this name that a crash kept from being deleted.

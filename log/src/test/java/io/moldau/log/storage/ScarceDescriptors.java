@@ -2,7 +2,9 @@ package io.moldau.log.storage;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.Set;
@@ -29,6 +31,21 @@ public final class ScarceDescriptors {
         });
     }
 
+    /// As if each segment's file was closed while idle, and had to be opened again to learn its size.
+    static LogStorage refusingSizes(LogStorage storage, BooleanSupplier refuses) {
+        return proxy(LogStorage.class, (_, method, arguments) -> {
+            Object result = invoke(storage, method, arguments);
+            return !method.getName().equals("openLongLived")
+                    ? result
+                    : proxy(LogFile.class, (_, use, values) -> {
+                        if (use.getName().equals("size") && refuses.getAsBoolean()) {
+                            throw new OutOfDescriptorsException((Path) arguments[0], null);
+                        }
+                        return invoke(result, use, values);
+                    });
+        });
+    }
+
     /// Leaves the system's refusals to [OpenFiles], as [NioLogStorage] does.
     static LogStorage through(OpenFiles files, LogStorage storage, OpenFiles.Step<Closeable> takeDescriptor) {
         return gated(storage, (operation, path) -> {
@@ -41,16 +58,23 @@ public final class ScarceDescriptors {
     }
 
     private static LogStorage gated(LogStorage storage, Gate gate) {
-        return (LogStorage) Proxy.newProxyInstance(
-                LogStorage.class.getClassLoader(), new Class<?>[] {LogStorage.class}, (_, method, arguments) -> {
-                    if (NEED_A_DESCRIPTOR.contains(method.getName())) {
-                        gate.pass(method.getName(), (Path) arguments[0]);
-                    }
-                    try {
-                        return method.invoke(storage, arguments);
-                    } catch (InvocationTargetException e) {
-                        throw e.getCause();
-                    }
-                });
+        return proxy(LogStorage.class, (_, method, arguments) -> {
+            if (NEED_A_DESCRIPTOR.contains(method.getName())) {
+                gate.pass(method.getName(), (Path) arguments[0]);
+            }
+            return invoke(storage, method, arguments);
+        });
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+    }
+
+    private static Object invoke(Object target, Method method, Object[] arguments) throws Throwable {
+        try {
+            return method.invoke(target, arguments);
+        } catch (InvocationTargetException e) {
+            throw e.getCause();
+        }
     }
 }
