@@ -60,7 +60,8 @@ final class BenchProducers implements BenchWork {
         var payload = new BenchPayload(plan.recordBytes(), run);
         try (Producer<byte[], byte[]> producer = clients.producer(plan.producer())) {
             for (long n = 0; !stop.getAsBoolean() && tally.firstFailure() == null; n++) {
-                long due = pacer.dueNanos(n, time.nanoseconds());
+                // The first record waits for metadata, so it is of the warm-up even if the client started later.
+                long due = pacer.dueNanos(n, n == 0 && plan.warmUp().isPositive() ? beganNanos : time.nanoseconds());
                 boolean measured = due >= measureNanos;
                 if (due >= endNanos || !awaited(due, stop) || (measured && left.getAndDecrement() <= 0)) {
                     break;

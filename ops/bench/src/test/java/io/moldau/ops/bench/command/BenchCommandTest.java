@@ -2,8 +2,11 @@ package io.moldau.ops.bench.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.ops.cli.Clients;
 import io.moldau.ops.cli.FakeCluster;
 import io.moldau.ops.cli.Typed;
+import io.moldau.testing.MockTime;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +51,24 @@ class BenchCommandTest {
                 .containsEntry("linger.ms", "9");
         assertThat(typed.out())
                 .contains("\"mode\": \"produce\"", "\"records\": 100", "\"bytes\": 5000", "\"failed\": 0", "\"p99.9\"");
+    }
+
+    @Test
+    void theFirstRecordIsNotMeasuredIfTheClientStartsAfterTheWarmUp() {
+        var producer = new MockProducer<>(true, null, new ByteArraySerializer(), new ByteArraySerializer());
+        var clients = (Clients) Proxy.newProxyInstance(
+                Clients.class.getClassLoader(), new Class<?>[] {Clients.class}, (_, _, _) -> producer);
+        var plan = new BenchPlan(
+                "t", 50, 10, Duration.ZERO, Duration.ofSeconds(1), 0, 1, 1, new Properties(), new Properties());
+        var time = new MockTime();
+        var producers = new BenchProducers(plan, clients, time, 7);
+        long beganNanos = time.nanoseconds();
+        time.advanceMillis(2_000);
+
+        producers.work(0, beganNanos, () -> false);
+
+        assertThat(producers.sent()).isEqualTo(10);
+        assertThat(producer.history()).hasSize(11);
     }
 
     @Test
