@@ -29,7 +29,7 @@ public final class LogLoader {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogLoader.class);
     static final String REMEDY = CorruptLogException.REMEDY
-            + ". If the volume was disconnected or restored, stop the broker and delete moldau-run-witness* in the log"
+            + ". If the volume has failed or was disconnected or restored, stop the broker and delete moldau-run-witness* in the log"
             + " directory. If another program wrote these files, stop the broker and move moldau-log-checkpoint and"
             + " moldau-log-journal-* out of the log directory";
 
