@@ -12,7 +12,9 @@ import io.moldau.log.space.SpaceLevel;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.metadata.partition.LeaderRecoveryState;
 import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.metadata.record.RecoveryRecord;
 import io.moldau.metadata.record.RegisterBrokerRecord;
 import io.moldau.metadata.record.TopicRecord;
 import io.moldau.testing.MockTime;
@@ -201,8 +203,11 @@ class SetAsideLogsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, 0", "false, 2"})
-    void keptCopiesAreDeletedWithTheirOwnTopicOnly(boolean own, int left) {
+    @CsvSource({"true, false, 0", "false, false, 2", "true, true, 2"})
+    void keptCopiesAreDeletedWithTheirOwnTopicOnly(boolean own, boolean recovering, int left) {
+        local.publish(MetadataRecord.newBuilder()
+                .setRecovery(RecoveryRecord.newBuilder().setUnfinished(recovering))
+                .build());
         local.logs.keepDiscarded(local.append(1), 0);
         local.logs.corruptLogs().release(local.logs.corruptLogs().pending().getFirst());
         local.logs.runMaintenance(time.milliseconds());
@@ -217,7 +222,7 @@ class SetAsideLogsTest {
         local.logs.runMaintenance(time.milliseconds());
 
         assertThat(storage.list(Path.of("/data")))
-                .filteredOn(name -> name.endsWith("-stray"))
+                .filteredOn(name -> name.contains(".damaged") || name.contains(".discarded"))
                 .hasSize(left);
     }
 

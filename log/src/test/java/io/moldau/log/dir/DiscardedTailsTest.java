@@ -127,6 +127,21 @@ class DiscardedTailsTest {
                 .containsExactly(String.valueOf(SECOND.getFileName()), "partition.metadata");
     }
 
+    @Test
+    void aFinishedCopyGivesUpItsClaimOnTheFreeSpace() throws IOException {
+        writeAndLosePower(3);
+        storage.capacity(1_000_000);
+        LogDirs dirs = open();
+        PartitionLog log = dirs.getOrCreate(PARTITION, CONFIG);
+
+        for (int bytes = 0; bytes < 1_000_000; bytes += 3 * batchBytes) {
+            dirs.keepDiscarded(log, 0);
+            assertThat(storage.size(kept().getFirst().resolve(FIRST.getFileName())))
+                    .isEqualTo(3L * batchBytes);
+            storage.deleteTree(kept().getFirst());
+        }
+    }
+
     private void writeAndLosePower(int batches) throws IOException {
         PartitionLog log = open().getOrCreate(PARTITION, CONFIG);
         for (int i = 0; i < batches; i++) {

@@ -97,6 +97,18 @@ class ReattachedVolumeTest {
         assertThat(RunMarks.lacksWitness(storage, DATA)).isTrue();
     }
 
+    @Test
+    void aFailedFsyncDuringAStopStillFailsTheDirectory() throws IOException {
+        LogDirs dirs = open();
+        dirs.runMarks().registered(1);
+        append(dirs);
+        storage.failForces(1);
+
+        dirs.close(1);
+
+        assertThat(storage.list(DATA)).contains(RunMarks.FAILED_WITNESS).doesNotContain(RunMarks.WITNESS);
+    }
+
     private void failAfter(int batches) throws IOException {
         LogDirs dirs = open();
         dirs.runMarks().registered(1);
