@@ -50,6 +50,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -326,6 +328,7 @@ class HostileInputTest {
 
     /// Frames that are none, and requests of nodes, to every listener.
     @Seeds(count = 15)
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "connects from other loopback addresses than 127.0.0.1")
     void framesOfAnyKindHurtNobody(long seed) throws Exception {
         begin(seed);
         for (String listener : List.of("PLAINTEXT", "SASL", "CONTROLLER")) {
@@ -483,6 +486,7 @@ class HostileInputTest {
 
     /// Strangers say anything in any order.
     @Seeds(count = 25)
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "connects from other loopback addresses than 127.0.0.1")
     void aLoginTakesAnyWords(long seed) throws Exception {
         begin(seed);
         var said = new ArrayList<String>();

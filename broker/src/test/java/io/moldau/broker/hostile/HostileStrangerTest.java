@@ -28,6 +28,8 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Who may do little does no more than that, whatever he sends; and who has not logged in does nothing.
@@ -252,6 +254,7 @@ class HostileStrangerTest {
     }
 
     @Seeds(count = 2)
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "connects from other loopback addresses than 127.0.0.1")
     void nothingIsAnsweredBeforeTheLogin(long seed) throws Exception {
         begin(seed);
         State before = State.now();

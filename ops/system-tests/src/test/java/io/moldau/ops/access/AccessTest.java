@@ -54,11 +54,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Nobody gets past the ACLs: every API by senders without the right, beside the answers of Apache Kafka 4.4.0,
 /// which are in `access/reference.txt`. With `-Dmoldau.long=true` the reference is asked anew.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "connects from other loopback addresses than 127.0.0.1")
 class AccessTest {
 
     private TestNode node;
