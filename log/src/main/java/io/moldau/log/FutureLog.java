@@ -1,6 +1,7 @@
 package io.moldau.log;
 
 import io.moldau.common.ApiException;
+import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
 import io.moldau.log.epoch.LeaderEpochCheckpoint;
 import io.moldau.log.epoch.LeaderEpochHistory;
@@ -505,6 +506,7 @@ public final class FutureLog {
             if (!fewIsLeft(view.segments())) {
                 return;
             }
+            onTarget(this::requireCopies);
             long end = endOffset;
             long number = LogMoves.number(storage, log.directory()) + 1;
             for (int i = 0; i < view.segments().size(); i++) {
@@ -533,6 +535,17 @@ public final class FutureLog {
             prepared = true;
         } catch (IOException e) {
             throw log.readFailed(e);
+        }
+    }
+
+    /// Somebody may have deleted a file to free space, and the swap deletes its source.
+    private void requireCopies() throws IOException {
+        for (var part : parts.values()) {
+            if (!storage.existsOrThrow(part.copy.path())) {
+                throw new ApiException(
+                        Errors.KAFKA_STORAGE_ERROR,
+                        "'" + part.copy.path() + "' was deleted during the move. Request the move again.");
+            }
         }
     }
 

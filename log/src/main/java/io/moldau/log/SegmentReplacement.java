@@ -9,6 +9,7 @@ import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.storage.CorruptLogException;
 import io.moldau.log.storage.DescriptorReserve;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -156,6 +157,10 @@ final class SegmentReplacement {
                 if (first < 0 || first + old.size() >= state.segments().length) {
                     return false;
                 }
+                if (!environment.storage().existsOrThrow(cleaned.path())) {
+                    LOG.warn("A compacted or repaired segment was deleted before its swap file={}", cleaned.path());
+                    return false;
+                }
                 home.prepare(() -> {
                     home.beforeChange();
                     for (var segment : old) {
@@ -193,6 +198,10 @@ final class SegmentReplacement {
 
     private void exchangeFiles(List<LogSegment> old, LogSegment cleaned) throws IOException {
         cleaned.renameTo(SegmentFiles.SWAP);
+        // A rename skips missing files.
+        if (!environment.storage().existsOrThrow(cleaned.path())) {
+            throw new NoSuchFileException(cleaned.path().toString());
+        }
         for (var segment : old) {
             segment.renameTo(SegmentFiles.DELETED);
             doomed.addRenamed(segment, segment.baseOffset() != cleaned.baseOffset());

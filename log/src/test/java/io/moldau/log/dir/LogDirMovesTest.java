@@ -143,6 +143,24 @@ class LogDirMovesTest {
     }
 
     @Test
+    void aMoveWhoseCopyHasLostASegmentFailsAndKeepsItsSource() throws IOException {
+        var machine = new Machine(1);
+        machine.append("closed");
+        machine.log().roll();
+        machine.append("active");
+        var move = machine.begin(SECOND);
+        IntStream.range(0, 10).forEach(_ -> step(move));
+        machine.storage.delete(move.directory().resolve("00000000000000000000.log"));
+
+        assertThatThrownBy(() -> machine.finish(move)).hasMessageContaining("was deleted during the move");
+
+        machine.dirs.moves().cancel(PARTITION.topicPartition());
+        machine.dirs.close();
+        machine.dirs = machine.open(FIRST, SECOND);
+        assertThat(values(machine.log())).containsExactly("closed", "active");
+    }
+
+    @Test
     void aRangeThatTheProducerReplaySkippedMovesWithTheLog() throws IOException {
         var machine = new Machine(1);
         machine.append("skipped");
