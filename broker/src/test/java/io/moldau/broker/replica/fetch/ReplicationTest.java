@@ -675,10 +675,11 @@ class ReplicationTest {
         var kept = new ArrayList<String>();
         for (String name : broker(1).storage.list(Path.of("/data"))) {
             if (name.startsWith("t-0.discarded")) {
-                broker(1)
-                        .storage
-                        .files(Path.of("/data", name))
-                        .forEach((_, bytes) -> kept.add(new String(bytes, StandardCharsets.ISO_8859_1)));
+                broker(1).storage.files(Path.of("/data", name)).forEach((file, bytes) -> {
+                    if (file.endsWith(".log")) {
+                        kept.add(new String(bytes, StandardCharsets.ISO_8859_1));
+                    }
+                });
             }
         }
         assertThat(kept).hasSize(killed || leaderless ? 1 : 0).allMatch(it -> it.contains("m2") && !it.contains("m1"));
