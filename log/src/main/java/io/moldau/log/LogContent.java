@@ -309,6 +309,7 @@ final class LogContent {
                         environment.producerIdExpirationMs().getAsInt(),
                         environment.time().milliseconds())
                 .within(environment.producerMemory())
+                .withRecoveryPoint(state.view().recoveryPoint())
                 .findingBatchesWith(SegmentCheck::find)
                 .keepingTailsWith(tail -> home.place()
                         .journal()

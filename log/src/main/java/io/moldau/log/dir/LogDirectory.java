@@ -663,6 +663,7 @@ final class LogDirectory implements LogJournal {
             throws IOException {
         var open = openJournal();
         boolean allSound = true;
+        int leftOpen = 0;
         var checkpoints = new KafkaCheckpoints();
         for (var log : logs) {
             if (inDoubt.test(log.topicPartition())) {
@@ -676,6 +677,13 @@ final class LogDirectory implements LogJournal {
                 if (log.isInDoubt()) {
                     // The marker speaks for every log, so none may be left unchecked.
                     log.open();
+                }
+                if (space.isNeededForStart()) {
+                    // Closing writes indexes and a snapshot, which the next start can rebuild.
+                    log.flushRecords();
+                    checkpoints.add(log.topicPartition(), summary(log));
+                    leftOpen++;
+                    continue;
                 }
                 var summary = log.closeUnlessFull();
                 if (summary != null) {
@@ -691,8 +699,14 @@ final class LogDirectory implements LogJournal {
                 checkpoints.add(log.topicPartition(), summary(log));
             }
         }
+        if (leftOpen > 0) {
+            LOG.warn(
+                    "The disk is full, so logs were only fsynced and the shutdown is not marked clean path={} logs={}",
+                    path,
+                    leftOpen);
+        }
         checkpoints.write(storage, path);
-        if (allSound) {
+        if (allSound && leftOpen == 0) {
             LastStop.writeMarker(storage, path, brokerEpoch);
             open.close(storage.lastModifiedMs(path.resolve(CleanShutdownMarker.FILE_NAME)));
         } else {

@@ -11,7 +11,6 @@ import io.moldau.log.scrub.LogScrub;
 import io.moldau.log.scrub.Mending;
 import io.moldau.log.scrub.SoundRecords;
 import io.moldau.log.segment.SegmentSet;
-import io.moldau.log.space.SpaceLevel;
 import io.moldau.log.storage.CorruptLogException;
 import io.moldau.log.storage.DiskException;
 import io.moldau.log.storage.StorageException;
@@ -294,8 +293,7 @@ public final class LogScrubber {
         var partition = left.poll();
         while (partition != null) {
             var log = dirs.get(partition);
-            // Opening a log can write its indexes, and the last space is for commits and markers.
-            if (log != null && (log.segmentCount() > 0 || log.space().level() != SpaceLevel.FULL)) {
+            if (log != null) {
                 return log;
             }
             partition = left.poll();

@@ -58,6 +58,7 @@ public final class LogLoader {
     private BatchFinder finder = BatchFinder.NONE;
     private DiscardedTail.Keeper keeper = _ -> {};
     private ProducerMemory producerMemory = ProducerMemory.unlimited();
+    private long recoveryPoint = Long.MAX_VALUE;
 
     public LogLoader(
             LogStorage storage,
@@ -93,6 +94,12 @@ public final class LogLoader {
 
     public LogLoader keepingTailsWith(DiscardedTail.Keeper tailKeeper) {
         keeper = tailKeeper;
+        return this;
+    }
+
+    /// Indexes at or after that offset need not be on disk; see [LogSegment#markUnflushed].
+    public LogLoader withRecoveryPoint(long offset) {
+        recoveryPoint = offset;
         return this;
     }
 
@@ -149,6 +156,9 @@ public final class LogLoader {
         restoreEmptyActiveSegment();
         for (int i = 0; i < segments.size(); i++) {
             segments.get(i).expectEnd(endOf(i));
+        }
+        if (!segments.isEmpty() && recoveryPoint <= segments.getLast().baseOffset()) {
+            segments.getLast().markUnflushed();
         }
         var gaps = new GapCheck(storage, directory, known, segments, scratch, finder);
         new MissingFilesCheck(directory, known, segments, scratch).refuseIfFilesAreMissing(gaps);
@@ -443,7 +453,7 @@ public final class LogLoader {
         if (index < segments.size() - 1) {
             segment.becomeInactive();
         } else {
-            segment.writeIndexes();
+            segment.trimIndexes();
         }
     }
 

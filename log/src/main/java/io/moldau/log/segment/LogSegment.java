@@ -424,6 +424,17 @@ public final class LogSegment {
         indexer.expectEnd(offset);
     }
 
+    /// This is the active segment, and the recovery point has not entered it. Small indexes that are rebuilt then stay
+    /// in memory until the next flush, so that the segment can be read on a full disk.
+    public void markUnflushed() {
+        indexer.markUnflushed();
+    }
+
+    /// Removes the entries that recovery has discarded from the index files, and leaves the new ones in memory.
+    public void trimIndexes() throws IOException {
+        indexes().trim();
+    }
+
     /// Loads the index files; missing or damaged ones are built again from the data.
     ///
     /// @return whether they had to be built

@@ -56,6 +56,7 @@ final class SegmentIndexer {
     // A timestamp above the greatest that the time index knows, -1 if none was found.
     private volatile long unindexedTimestamp;
     private volatile long expectedEnd = BaseOffsets.OPEN_END;
+    private volatile boolean unflushed;
 
     /// @param fresh whether the segment is new, so that there is nothing to load
     SegmentIndexer(LogSegment segment, SegmentIndexes indexes, long baseOffset, boolean fresh) {
@@ -155,6 +156,10 @@ final class SegmentIndexer {
         expectedEnd = offset;
     }
 
+    void markUnflushed() {
+        unflushed = true;
+    }
+
     void ensureIndexes() throws IOException {
         if (!indexesLoaded) {
             loadIndexes(ByteBuffer.allocate(LOOKUP_CHUNK));
@@ -229,7 +234,9 @@ final class SegmentIndexer {
             // It is the records that are damaged: what the files say of them is the better word.
             rebuild = !indexes.read(segment.sizeInBytes());
         }
-        if (rebuild) {
+        if (rebuild && unflushed && !indexes.offsets.isLarge()) {
+            indexes.trim();
+        } else if (rebuild) {
             indexes.writeRebuilt();
         }
         return rebuild;

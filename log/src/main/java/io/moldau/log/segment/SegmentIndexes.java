@@ -123,6 +123,12 @@ public final class SegmentIndexes implements Closeable {
         offsets.write();
     }
 
+    /// Offsets first, for the same reason as in [#write].
+    void trim() throws IOException {
+        offsets.trim();
+        times.trim();
+    }
+
     void force() throws IOException {
         offsets.force();
         times.force();

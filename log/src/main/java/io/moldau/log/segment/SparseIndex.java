@@ -427,14 +427,25 @@ final class SparseIndex {
 
     private void writeTo(LogFile target) throws IOException {
         int n = count;
+        trim(target);
+        if (written < n) {
+            target.write(encodeUpTo(n), (long) written * entryBytes);
+            wrote(n);
+        }
+    }
+
+    /// Removes from the file what a [#reset] has discarded. Needs no disk space.
+    void trim() throws IOException {
+        if (storage.existsOrThrow(path)) {
+            ifThere(LogStorage.Access.READ_WRITE, this::trim);
+        }
+    }
+
+    private void trim(LogFile target) throws IOException {
         long expected = (long) written * entryBytes;
         if (target.size() > expected) {
             target.truncate(expected);
             unforced = true;
-        }
-        if (written < n) {
-            target.write(encodeUpTo(n), expected);
-            wrote(n);
         }
     }
 

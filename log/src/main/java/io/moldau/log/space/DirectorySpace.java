@@ -254,6 +254,14 @@ public final class DirectorySpace {
         return storage.usableBytes(path) - marks.shortBytes() - marks.reserveBytes();
     }
 
+    /// Whether a stop must leave what is free to the next start: it is less than half of the reserve's last part,
+    /// which an earlier start on this full disk may have released already.
+    public boolean isNeededForStart() throws IOException {
+        return level() == SpaceLevel.FULL
+                && storage.usableBytes(path)
+                        < lastSettings.marks(storage.totalBytes(path)).reserveBytes() / 8;
+    }
+
     private synchronized State decide(SpaceMarks marks, long usable, long total, long nowMs) throws IOException {
         if (ranOut) {
             ranOut = false;

@@ -92,17 +92,17 @@ class RecoveryPointsTest {
     }
 
     @Test
-    void theScrubOpensNoLogOnAFullDisk() {
+    void theScrubWritesNoIndexOnAFullDisk() {
         fixture.append(fixture.batch(1));
-        fixture.dirs().close();
+        fixture.dirs().checkpoint();
+        storage.killProcess();
         PartitionLog log = fixture.reopen();
         fillDisk(log);
 
-        assertThat(fixture.dirs().scrubber().scrubNext(_ -> true, 0)).isFalse();
-        assertThat(log.segmentCount()).isZero();
-
-        log.space().look(new MarkSettings(2 << 20, 1 << 20, 0), time.milliseconds());
         assertThat(fixture.dirs().scrubber().scrubNext(_ -> true, 0)).isTrue();
+
+        assertThat(log.segmentCount()).isOne();
+        assertThat(storage.list(log.directory())).noneMatch(name -> name.endsWith("index"));
     }
 
     private void fillDisk(PartitionLog log) {

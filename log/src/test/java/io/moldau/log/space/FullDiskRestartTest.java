@@ -1,0 +1,114 @@
+package io.moldau.log.space;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.common.TopicIdPartition;
+import io.moldau.common.TopicPartition;
+import io.moldau.log.LogFixture;
+import io.moldau.log.PartitionLog;
+import io.moldau.log.append.AppendOrigin;
+import io.moldau.log.dir.LogDirState;
+import io.moldau.log.segment.SegmentFiles;
+import io.moldau.log.storage.SimulatedStorage;
+import io.moldau.testing.MockTime;
+import io.moldau.testing.StagesFaults;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Another program has filled the disk, and the indexes of the logs are only in memory.
+@StagesFaults
+class FullDiskRestartTest {
+
+    private static final Path DIRECTORY = Path.of("/data");
+    private static final MarkSettings MARKS = new MarkSettings(200_000, 100_000, 80_000);
+    private static final int LOGS = 20;
+    private static final int BATCHES = 200;
+    private static final int RECORDS_PER_BATCH = 50;
+
+    private final MockTime time = new MockTime();
+    private final SimulatedStorage storage = new SimulatedStorage(time, new Random(1));
+    private final LogFixture fixture = new LogFixture(storage, DIRECTORY, time);
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void logsAreReadAfterAKillWithoutAnySpace(boolean flushedBefore, boolean checkpointed) {
+        if (flushedBefore) {
+            append(1);
+            logs().forEach(PartitionLog::flush);
+        }
+        append(BATCHES);
+        if (checkpointed) {
+            fixture.dirs().checkpoint();
+        }
+        storage.killProcess();
+        // Enough for the directory's journal, but not for the indexes.
+        leaveFree(10_000);
+        fixture.reopen();
+        leaveFree(0);
+
+        assertThatEachLogHas(BATCHES + (flushedBefore ? 1 : 0));
+    }
+
+    @Test
+    void indexesThatStayedInMemoryAreWrittenByTheNextFlush() throws IOException {
+        append(BATCHES);
+        storage.killProcess();
+        PartitionLog log = fixture.reopen();
+        assertThatEachLogHas(BATCHES);
+
+        log.flush();
+
+        assertThat(storage.size(SegmentFiles.path(log.directory(), 0, SegmentFiles.OFFSET_INDEX)))
+                .isPositive();
+    }
+
+    @Test
+    void aStopFsyncsTheRecordsAndLeavesTheLastSpaceToTheNextStart() {
+        append(BATCHES);
+        fixture.dirs().checkpoint();
+        leaveFree(9_000);
+        assertThat(fixture.log().space().look(MARKS, 0).level()).isEqualTo(SpaceLevel.FULL);
+
+        fixture.dirs().close();
+
+        assertThat(logs())
+                .allMatch(log -> storage.list(log.directory()).stream().noneMatch(name -> name.endsWith("index")));
+        storage.cutPower(SimulatedStorage.Unforced.LOST);
+        fixture.reopen();
+        assertThatEachLogHas(BATCHES);
+    }
+
+    private List<PartitionLog> logs() {
+        return IntStream.range(0, LOGS)
+                .mapToObj(partition -> fixture.log(
+                        new TopicIdPartition(LogFixture.PARTITION.topicId(), new TopicPartition("topic", partition))))
+                .toList();
+    }
+
+    private void append(int batches) {
+        for (int i = 0; i < batches; i++) {
+            time.advanceMillis(100);
+            for (PartitionLog log : logs()) {
+                log.appendAsLeader(
+                        fixture.batch(RECORDS_PER_BATCH), LogFixture.EPOCH, AppendOrigin.CLIENT, time.milliseconds());
+            }
+        }
+    }
+
+    private void leaveFree(long bytes) {
+        storage.capacity(storage.totalBytes(DIRECTORY) - storage.usableBytes(DIRECTORY) + bytes);
+    }
+
+    private void assertThatEachLogHas(int batches) {
+        for (PartitionLog log : logs()) {
+            assertThat(LogFixture.records(log)).hasSize(batches * RECORDS_PER_BATCH);
+        }
+        assertThat(fixture.dirs().directories()).allMatch(LogDirState.Online.class::isInstance);
+    }
+}
