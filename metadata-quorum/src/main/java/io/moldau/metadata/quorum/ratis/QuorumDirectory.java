@@ -361,7 +361,12 @@ public final class QuorumDirectory {
     }
 
     private static String remedy(Path file) {
-        return "Restore the file, or, while the other voters are up and have all metadata, move " + file.getParent()
-                + " away and start this node again: it gets everything from them";
+        return remedyFor(file.resolveSibling(""));
+    }
+
+    static String remedyFor(Path directory) {
+        return "Restore the file, or, while the other voters are up and have all metadata, move " + directory
+                + " away and start this node again: it gets everything from them. If no majority is left, as on a"
+                + " single node, run 'moldau quorum recover'";
     }
 }

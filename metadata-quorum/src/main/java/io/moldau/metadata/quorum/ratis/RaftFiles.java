@@ -99,11 +99,7 @@ final class RaftFiles {
         } catch (NewerFormatException e) {
             throw e;
         } catch (IOException e) {
-            throw new IOException(
-                    e.getMessage()
-                            + ". Restore the file, or, while the other voters are up and have all metadata, move "
-                            + directory + " away and start this node again: it gets everything from them",
-                    e);
+            throw new IOException(e.getMessage() + ". " + QuorumDirectory.remedyFor(directory), e);
         }
     }
 

@@ -347,6 +347,9 @@ class DamagedMetadataTest {
             assertThat(e.getMessage())
                     .as(what)
                     .containsAnyOf("Restore", "set node.id", "use the directory", "run that");
+            if (String.valueOf(e.getMessage()).contains("while the other voters are up")) {
+                assertThat(e.getMessage()).as(what).contains("moldau quorum recover");
+            }
             return false;
         }
     }
