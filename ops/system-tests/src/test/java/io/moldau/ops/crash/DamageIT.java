@@ -186,20 +186,6 @@ class DamageIT {
         restart(round, id, harms);
     }
 
-    /// A node exits when it finds that the open file of its metadata log is gone, which may be rounds later.
-    private void restartExited(int round) throws Exception {
-        for (int id = 0; id < NODES; id++) {
-            var node = Objects.requireNonNull(nodes.get(id));
-            if (!node.isAlive()) {
-                assertThat(node.output())
-                        .contains("Fatal fault")
-                        .containsPattern("log_inprogress_\\d+ to be rolled does not exist");
-                outcomes.merge("exited without its metadata log", 1, Integer::sum);
-                restart(round, id, List.of());
-            }
-        }
-    }
-
     private enum Remedy {
         MOVE_METADATA_AWAY,
         RESTORE_FILES
@@ -372,7 +358,9 @@ class DamageIT {
     private void awaitEqual(Admin admin, int round) throws Exception {
         long deadline = System.nanoTime() + HEALED.toNanos();
         while (true) {
-            restartExited(round);
+            nodes.forEach((id, node) -> assertThat(node.isAlive())
+                    .withFailMessage(() -> "round " + round + ": node " + id + " has exited\n" + node.output())
+                    .isTrue());
             List<String> differences = differences(admin);
             if (differences.isEmpty()) {
                 return;
