@@ -49,6 +49,9 @@ public final class DirectorySpace {
     /// not seen there.
     private static final long FULL_MS = 1_000;
 
+    /// For the journal and the checkpoints, which a start writes again.
+    private static final long START_BYTES = 512 << 10;
+
     private final LogStorage storage;
     private final Path path;
     private final SpaceReserve reserve;
@@ -254,12 +257,14 @@ public final class DirectorySpace {
         return storage.usableBytes(path) - marks.shortBytes() - marks.reserveBytes();
     }
 
-    /// Whether a stop must leave what is free to the next start: it is less than half of the reserve's last part,
-    /// which an earlier start on this full disk may have released already.
-    public boolean isNeededForStart() throws IOException {
-        return level() == SpaceLevel.FULL
-                && storage.usableBytes(path)
-                        < lastSettings.marks(storage.totalBytes(path)).reserveBytes() / 8;
+    /// Whether a stop must leave the remaining space to the next start. That takes an earlier start or write on this
+    /// full disk, which has released the last part of the reserve.
+    public synchronized boolean isNeededForStart() throws IOException {
+        if (level() != SpaceLevel.FULL) {
+            return false;
+        }
+        long lastPart = lastSettings.marks(storage.totalBytes(path)).reserveBytes() / 4;
+        return storage.usableBytes(path) + reserve.heldBytes() < Math.min(START_BYTES, lastPart);
     }
 
     private synchronized State decide(SpaceMarks marks, long usable, long total, long nowMs) throws IOException {

@@ -84,6 +84,23 @@ class FullDiskRestartTest {
         assertThatEachLogHas(BATCHES);
     }
 
+    /// Otherwise its replicas would not be eligible to lead after a reboot.
+    @Test
+    void aStopIsCleanWithLittleSpaceWhileTheLastReserveIsHeld() {
+        append(1);
+        storage.capacity(10 << 20);
+        var space = fixture.log().space();
+        space.look(MARKS, 0);
+        leaveFree(0);
+        space.look(MARKS, 1);
+        leaveFree(9_000);
+        assertThat(space.look(MARKS, 2).level()).isEqualTo(SpaceLevel.FULL);
+
+        fixture.dirs().close();
+
+        assertThat(storage.list(DIRECTORY)).contains(".kafka_cleanshutdown");
+    }
+
     private List<PartitionLog> logs() {
         return IntStream.range(0, LOGS)
                 .mapToObj(partition -> fixture.log(
