@@ -461,6 +461,10 @@ final class LogDirJournal {
         write(frame);
     }
 
+    synchronized int logCount() {
+        return logs.size();
+    }
+
     synchronized boolean hasDeferred() {
         return deferred.size() > 0;
     }

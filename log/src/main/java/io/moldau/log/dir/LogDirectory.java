@@ -114,6 +114,7 @@ final class LogDirectory implements LogJournal {
             journal.finishRenames();
             var summaries = new LinkedHashMap<>(journal.summaries());
             var leftovers = adoptDirectories(storage, path, journal, summaries, marker != null);
+            space.noteLogCount(journal.logCount());
             space.withRoom(() -> {
                 journal.start();
                 return journal;
@@ -546,6 +547,7 @@ final class LogDirectory implements LogJournal {
             });
         }
         try {
+            space.noteLogCount(openJournal().logCount());
             if (changed[0] || openJournal().hasDeferred()) {
                 openJournal().settle();
             }
@@ -662,6 +664,7 @@ final class LogDirectory implements LogJournal {
     private void closeCleanly(List<PartitionLog> logs, long brokerEpoch, Predicate<TopicPartition> inDoubt)
             throws IOException {
         var open = openJournal();
+        space.noteLogCount(open.logCount());
         boolean allSound = true;
         int leftOpen = 0;
         var checkpoints = new KafkaCheckpoints();

@@ -49,9 +49,6 @@ public final class DirectorySpace {
     /// not seen there.
     private static final long FULL_MS = 1_000;
 
-    /// For the journal and the checkpoints, which a start writes again.
-    private static final long START_BYTES = 512 << 10;
-
     private final LogStorage storage;
     private final Path path;
     private final SpaceReserve reserve;
@@ -62,6 +59,7 @@ public final class DirectorySpace {
 
     private volatile long timesFull;
     private volatile MarkSettings lastSettings = MarkSettings.DEFAULTS;
+    private volatile int logCount;
 
     // Guarded by this.
     private boolean ranOut;
@@ -243,7 +241,7 @@ public final class DirectorySpace {
         try {
             long usable = storage.usableBytes(path);
             long total = storage.totalBytes(path);
-            return decide(settings.marks(total), usable, total, nowMs);
+            return decide(marks(total), usable, total, nowMs);
         } catch (IOException e) {
             // Whoever writes there will be told; this is not the place to judge a disk.
             LOG.debug("Could not read the free disk space path={}", path, e);
@@ -253,18 +251,26 @@ public final class DirectorySpace {
 
     /// How much can be written before space is short; by the default limits until the first [#look].
     public long spareBytes() throws IOException {
-        SpaceMarks marks = lastSettings.marks(storage.totalBytes(path));
+        SpaceMarks marks = marks(storage.totalBytes(path));
         return storage.usableBytes(path) - marks.shortBytes() - marks.reserveBytes();
     }
 
-    /// Whether a stop must leave the remaining space to the next start. That takes an earlier start or write on this
-    /// full disk, which has released the last part of the reserve.
+    /// The number of logs in the directory, on which the space for a start depends.
+    public void noteLogCount(int count) {
+        logCount = count;
+    }
+
+    /// Whether a stop must leave the remaining space, including the reserve, to the next start.
     public synchronized boolean isNeededForStart() throws IOException {
-        if (level() != SpaceLevel.FULL) {
-            return false;
-        }
-        long lastPart = lastSettings.marks(storage.totalBytes(path)).reserveBytes() / 4;
-        return storage.usableBytes(path) + reserve.heldBytes() < Math.min(START_BYTES, lastPart);
+        return level() == SpaceLevel.FULL
+                && storage.usableBytes(path) + reserve.heldBytes()
+                        < marks(storage.totalBytes(path)).startBytes(logCount);
+    }
+
+    private SpaceMarks marks(long totalBytes) {
+        MarkSettings settings = lastSettings;
+        SpaceMarks marks = settings.marks(totalBytes);
+        return settings.reserveBytes() < 0 ? marks.withReserveFor(logCount, totalBytes) : marks;
     }
 
     private synchronized State decide(SpaceMarks marks, long usable, long total, long nowMs) throws IOException {

@@ -17,6 +17,9 @@ public record SpaceMarks(long shortBytes, long fullBytes, long reserveBytes) {
     private static final long MOST_SHORT = 5 * 1024 * MIB;
     private static final long MOST_FULL = 1024 * MIB;
     private static final long MOST_RESERVE = 8 * MIB;
+    private static final long START_BYTES = 256 << 10;
+    // A start writes the directory's checkpoint again. This covers the entry of a log with the longest topic name.
+    private static final long START_BYTES_PER_LOG = 512;
 
     /// As configured: -1 takes what suits a volume of that size, 0 does without.
     ///
@@ -29,6 +32,17 @@ public record SpaceMarks(long shortBytes, long fullBytes, long reserveBytes) {
         long first = shortBytes >= 0 ? shortBytes : Math.min(MOST_SHORT, totalBytes / 10);
         long reserve = reserveBytes >= 0 ? reserveBytes : Math.min(MOST_RESERVE, totalBytes / 32);
         return new SpaceMarks(Math.max(first, full), full, reserve);
+    }
+
+    /// What a start of a directory with this many logs needs at most.
+    long startBytes(int logs) {
+        return Math.min(START_BYTES, reserveBytes / 8) + START_BYTES_PER_LOG * logs;
+    }
+
+    /// With a reserve whose last quarter is enough for that start. In whole MiB, so that it seldom changes.
+    SpaceMarks withReserveFor(int logs, long totalBytes) {
+        long needed = Math.min(4 * Math.ceilDiv(startBytes(logs), MIB) * MIB, totalBytes / 32);
+        return new SpaceMarks(shortBytes, fullBytes, Math.max(reserveBytes, needed));
     }
 
     /// @param before what it was at the last look

@@ -101,11 +101,33 @@ class FullDiskRestartTest {
         assertThat(storage.list(DIRECTORY)).contains(".kafka_cleanshutdown");
     }
 
+    @Test
+    void theDefaultReserveGrowsWithTheNumberOfLogs() throws IOException {
+        storage.capacity(1L << 30);
+        var space = fixture.log().space();
+        Path last = DIRECTORY.resolve(SpaceReserve.LAST_FILE_NAME);
+        space.look(MarkSettings.DEFAULTS, 0);
+        assertThat(storage.size(last)).isEqualTo(2 << 20);
+
+        // The simulated disk adds up all files for each write while it has a capacity.
+        storage.capacity(Long.MAX_VALUE);
+        for (int partition = 0; partition < 4_000; partition++) {
+            log(partition).appendAsLeader(fixture.batch(1), LogFixture.EPOCH, AppendOrigin.CLIENT, time.milliseconds());
+        }
+        fixture.dirs().checkpoint();
+        storage.capacity(1L << 30);
+        space.look(MarkSettings.DEFAULTS, 1);
+
+        assertThat(storage.size(last)).isEqualTo(3 << 20);
+    }
+
+    private PartitionLog log(int partition) {
+        return fixture.log(
+                new TopicIdPartition(LogFixture.PARTITION.topicId(), new TopicPartition("topic", partition)));
+    }
+
     private List<PartitionLog> logs() {
-        return IntStream.range(0, LOGS)
-                .mapToObj(partition -> fixture.log(
-                        new TopicIdPartition(LogFixture.PARTITION.topicId(), new TopicPartition("topic", partition))))
-                .toList();
+        return IntStream.range(0, LOGS).mapToObj(this::log).toList();
     }
 
     private void append(int batches) {
