@@ -627,10 +627,11 @@ final class LogDirectory implements LogJournal {
             synchronized (checkpointLock) {
                 closing = true;
             }
-            if (space.level() == SpaceLevel.FULL) {
-                space.makeRoom();
-            }
             try {
+                if (space.level() == SpaceLevel.FULL) {
+                    space.makeRoom();
+                    fsyncRecords(logs, inDoubt);
+                }
                 closeCleanly(logs, brokerEpoch, inDoubt);
             } catch (IOException e) {
                 if (isShortage(e)) {
@@ -644,6 +645,19 @@ final class LogDirectory implements LogJournal {
             }
         }
         abandon(logs);
+    }
+
+    /// That needs no space, while closing a log writes its indexes before any fsync.
+    private static void fsyncRecords(List<PartitionLog> logs, Predicate<TopicPartition> inDoubt) {
+        for (var log : logs) {
+            try {
+                if (!inDoubt.test(log.topicPartition())) {
+                    log.flushRecords();
+                }
+            } catch (ApiException e) {
+                LOG.warn("A log was not fsynced partition={} reason={}", log.topicPartition(), e.getMessage());
+            }
+        }
     }
 
     /// Lets go of everything without writing a byte.
@@ -683,7 +697,6 @@ final class LogDirectory implements LogJournal {
                 }
                 if (space.isNeededForStart()) {
                     // Closing writes indexes and a snapshot, which the next start can rebuild.
-                    log.flushRecords();
                     checkpoints.add(log.topicPartition(), summary(log));
                     leftOpen++;
                     continue;

@@ -84,17 +84,24 @@ class FullDiskRestartTest {
         assertThatEachLogHas(BATCHES);
     }
 
+    @Test
+    void aStopWithoutAnySpaceFsyncsTheRecords() {
+        append(BATCHES);
+        fillAllButTheLastReserve(0);
+
+        fixture.dirs().close();
+
+        storage.cutPower(SimulatedStorage.Unforced.LOST);
+        storage.capacity(Long.MAX_VALUE);
+        fixture.reopen();
+        assertThatEachLogHas(BATCHES);
+    }
+
     /// Otherwise its replicas would not be eligible to lead after a reboot.
     @Test
     void aStopIsCleanWithLittleSpaceWhileTheLastReserveIsHeld() {
         append(1);
-        storage.capacity(10 << 20);
-        var space = fixture.log().space();
-        space.look(MARKS, 0);
-        leaveFree(0);
-        space.look(MARKS, 1);
-        leaveFree(9_000);
-        assertThat(space.look(MARKS, 2).level()).isEqualTo(SpaceLevel.FULL);
+        fillAllButTheLastReserve(9_000);
 
         fixture.dirs().close();
 
@@ -138,6 +145,16 @@ class FullDiskRestartTest {
                         fixture.batch(RECORDS_PER_BATCH), LogFixture.EPOCH, AppendOrigin.CLIENT, time.milliseconds());
             }
         }
+    }
+
+    private void fillAllButTheLastReserve(long freeBytes) {
+        storage.capacity(100 << 20);
+        var space = fixture.log().space();
+        space.look(MARKS, 0);
+        leaveFree(0);
+        space.look(MARKS, 1);
+        leaveFree(freeBytes);
+        assertThat(space.look(MARKS, 2).level()).isEqualTo(SpaceLevel.FULL);
     }
 
     private void leaveFree(long bytes) {
