@@ -112,7 +112,8 @@ public final class QuorumDirectory {
         } else if (!StrictFiles.isDirectory(directory.groupDirectory())) {
             throw new IOException("the metadata log " + directory.groupDirectory() + " is gone, though " + file
                     + " says it was there: restore it, or move " + path
-                    + " away to start as a voter that lost its disk and copies the log from the leader");
+                    + " away to start as a voter that lost its disk and copies the log from the leader"
+                    + orRecover(path));
         }
         return directory;
     }
@@ -366,7 +367,11 @@ public final class QuorumDirectory {
 
     static String remedyFor(Path directory) {
         return "Restore the file, or, while the other voters are up and have all metadata, move " + directory
-                + " away and start this node again: it gets everything from them. If no majority is left, as on a"
-                + " single node, run 'moldau quorum recover'";
+                + " away and start this node again: it gets everything from them" + orRecover(directory);
+    }
+
+    private static String orRecover(Path directory) {
+        return ". If no majority is left, as on a single node, run 'moldau quorum recover --data "
+                + directory.toAbsolutePath().getParent() + "'";
     }
 }
