@@ -11,7 +11,6 @@ import io.moldau.log.recovery.DiscardedTail;
 import io.moldau.log.recovery.OpeningState;
 import io.moldau.log.recovery.PartitionMetadataFile;
 import io.moldau.log.space.DirectorySpace;
-import io.moldau.log.space.SpaceLevel;
 import io.moldau.log.storage.DiskCheck;
 import io.moldau.log.storage.DiskException;
 import io.moldau.log.storage.LogStorage;
@@ -619,6 +618,14 @@ final class LogDirectory implements LogJournal {
 
     // ---- the end
 
+    /// Precedes [#close] of all directories, since they can share a volume.
+    void reserveSpaceForStart() {
+        if (isOnline() && journal instanceof LogDirJournal open) {
+            space.noteLogCount(open.logCount());
+            space.beforeStop();
+        }
+    }
+
     /// Closes all logs and leaves the marker that says so; not if a log is in doubt still.
     ///
     /// @param inDoubt of which partitions the logs are left as they are
@@ -628,10 +635,6 @@ final class LogDirectory implements LogJournal {
                 closing = true;
             }
             try {
-                if (space.level() == SpaceLevel.FULL) {
-                    space.makeRoom();
-                    fsyncRecords(logs, inDoubt);
-                }
                 closeCleanly(logs, brokerEpoch, inDoubt);
             } catch (IOException e) {
                 if (isShortage(e)) {
@@ -643,20 +646,19 @@ final class LogDirectory implements LogJournal {
             } catch (StorageException e) {
                 LOG.error("Log directory could not be closed cleanly path={}", path, e);
             }
+            logs.forEach(this::fsyncRecords);
         }
         abandon(logs);
     }
 
-    /// That needs no space, while closing a log writes its indexes before any fsync.
-    private static void fsyncRecords(List<PartitionLog> logs, Predicate<TopicPartition> inDoubt) {
-        for (var log : logs) {
-            try {
-                if (!inDoubt.test(log.topicPartition())) {
-                    log.flushRecords();
-                }
-            } catch (ApiException e) {
-                LOG.warn("A log was not fsynced partition={} reason={}", log.topicPartition(), e.getMessage());
+    /// For a log that could not be closed. Closing writes its indexes before any fsync, while this needs no space.
+    private void fsyncRecords(PartitionLog log) {
+        try {
+            if (isOnline()) {
+                log.flushRecords();
             }
+        } catch (ApiException | StorageException e) {
+            LOG.warn("A log was not fsynced partition={} reason={}", log.topicPartition(), e.getMessage());
         }
     }
 
@@ -678,9 +680,8 @@ final class LogDirectory implements LogJournal {
     private void closeCleanly(List<PartitionLog> logs, long brokerEpoch, Predicate<TopicPartition> inDoubt)
             throws IOException {
         var open = openJournal();
-        space.noteLogCount(open.logCount());
         boolean allSound = true;
-        int leftOpen = 0;
+        boolean outOfSpace = false;
         var checkpoints = new KafkaCheckpoints();
         for (var log : logs) {
             if (inDoubt.test(log.topicPartition())) {
@@ -690,16 +691,15 @@ final class LogDirectory implements LogJournal {
                 log.abandon();
                 continue;
             }
+            if (outOfSpace) {
+                checkpoints.add(log.topicPartition(), summary(log));
+                continue;
+            }
+            long timesFull = space.timesFull();
             try {
                 if (log.isInDoubt()) {
                     // The marker speaks for every log, so none may be left unchecked.
                     log.open();
-                }
-                if (space.isNeededForStart()) {
-                    // Closing writes indexes and a snapshot, which the next start can rebuild.
-                    checkpoints.add(log.topicPartition(), summary(log));
-                    leftOpen++;
-                    continue;
                 }
                 var summary = log.closeUnlessFull();
                 if (summary != null) {
@@ -712,17 +712,12 @@ final class LogDirectory implements LogJournal {
                         log.topicPartition(),
                         e.getMessage());
                 allSound = false;
+                outOfSpace = space.timesFull() > timesFull;
                 checkpoints.add(log.topicPartition(), summary(log));
             }
         }
-        if (leftOpen > 0) {
-            LOG.warn(
-                    "The disk is full, so logs were only fsynced and the shutdown is not marked clean path={} logs={}",
-                    path,
-                    leftOpen);
-        }
         checkpoints.write(storage, path);
-        if (allSound && leftOpen == 0) {
+        if (allSound) {
             LastStop.writeMarker(storage, path, brokerEpoch);
             open.close(storage.lastModifiedMs(path.resolve(CleanShutdownMarker.FILE_NAME)));
         } else {

@@ -774,6 +774,7 @@ public final class LogDirs implements AutoCloseable {
         recovery.stop();
         moves.close();
         runMarks.advanceForStop();
+        directories.forEach(LogDirectory::reserveSpaceForStart);
         for (var directory : directories) {
             runMarks.fsyncForStop(directory);
             directory.close(withTrashIn(directory), brokerEpoch.applyAsLong(directory), recovery::isPending);

@@ -49,6 +49,9 @@ public final class DirectorySpace {
     /// not seen there.
     private static final long FULL_MS = 1_000;
 
+    /// A controller's start preallocates 1 MiB for its log, beside smaller files.
+    private static final long CONTROLLER_START_BYTES = 2 << 20;
+
     private final LogStorage storage;
     private final Path path;
     private final SpaceReserve reserve;
@@ -88,7 +91,7 @@ public final class DirectorySpace {
     public static void makeRoomToStart(LogStorage storage, Path path) throws IOException {
         var reserve = new SpaceReserve(storage, path);
         long held = reserve.heldBytes();
-        if (held > 0 && storage.usableBytes(path) < held) {
+        if (held > 0 && storage.usableBytes(path) < Math.max(held, CONTROLLER_START_BYTES)) {
             reserve.giveUp();
         }
     }
@@ -260,11 +263,20 @@ public final class DirectorySpace {
         logCount = count;
     }
 
-    /// Whether a stop must leave the remaining space, including the reserve, to the next start.
-    public synchronized boolean isNeededForStart() throws IOException {
-        return level() == SpaceLevel.FULL
-                && storage.usableBytes(path) + reserve.heldBytes()
-                        < marks(storage.totalBytes(path)).startBytes(logCount);
+    /// Gives a stop most of the reserve if the disk is full, and keeps what the next start needs from it. An earlier
+    /// start may have released that part, and a stop can write more than any disk has left.
+    public synchronized void beforeStop() {
+        if (level() == SpaceLevel.FULL) {
+            makeRoom();
+        }
+        try {
+            if (level() != SpaceLevel.AMPLE) {
+                long lastPart = marks(storage.totalBytes(path)).reserveBytes() / 4;
+                reserve.holdLast(Math.min(SpaceMarks.startBytes(logCount), lastPart));
+            }
+        } catch (IOException e) {
+            LOG.warn("Not all space for the next start is reserved path={} cause=\"{}\"", path, e.getMessage());
+        }
     }
 
     private SpaceMarks marks(long totalBytes) {

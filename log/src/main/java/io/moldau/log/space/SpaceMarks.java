@@ -35,8 +35,8 @@ public record SpaceMarks(long shortBytes, long fullBytes, long reserveBytes) {
     }
 
     /// What a start of a directory with this many logs needs at most.
-    long startBytes(int logs) {
-        return Math.min(START_BYTES, reserveBytes / 8) + START_BYTES_PER_LOG * logs;
+    static long startBytes(int logs) {
+        return START_BYTES + START_BYTES_PER_LOG * logs;
     }
 
     /// With a reserve whose last quarter is enough for that start. In whole MiB, so that it seldom changes.

@@ -47,6 +47,15 @@ final class SpaceReserve {
         hold(most, bytes - bytes / 4);
     }
 
+    /// Brings the last part to at least this size, or as near to it as the free space allows.
+    void holdLast(long bytes) throws IOException {
+        long held = size(last);
+        long possible = Math.min(bytes, held + storage.usableBytes(LogStorage.parent(last)));
+        if (possible > held) {
+            hold(last, possible);
+        }
+    }
+
     private void hold(Path path, long bytes) throws IOException {
         if (bytes == 0) {
             storage.delete(path);

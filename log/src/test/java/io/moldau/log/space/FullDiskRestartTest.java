@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Another program has filled the disk, and the indexes of the logs are only in memory.
 @StagesFaults
@@ -69,25 +70,28 @@ class FullDiskRestartTest {
     }
 
     @Test
-    void aStopFsyncsTheRecordsAndLeavesTheLastSpaceToTheNextStart() {
-        append(BATCHES);
-        fixture.dirs().checkpoint();
-        leaveFree(9_000);
-        assertThat(fixture.log().space().look(MARKS, 0).level()).isEqualTo(SpaceLevel.FULL);
-
-        fixture.dirs().close();
-
-        assertThat(logs())
-                .allMatch(log -> storage.list(log.directory()).stream().noneMatch(name -> name.endsWith("index")));
-        storage.cutPower(SimulatedStorage.Unforced.LOST);
-        fixture.reopen();
-        assertThatEachLogHas(BATCHES);
-    }
-
-    @Test
-    void aStopWithoutAnySpaceFsyncsTheRecords() {
+    void everyStopLeavesSpaceForTheNextStart() {
         append(BATCHES);
         fillAllButTheLastReserve(0);
+
+        for (int restart = 0; restart < 3; restart++) {
+            fixture.dirs().close();
+            // Whatever the stop has left, another program takes.
+            leaveFree(0);
+            fixture.reopen().space().look(MARKS, time.milliseconds());
+            assertThatEachLogHas(BATCHES);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStopWithoutAnySpaceFsyncsTheRecords(boolean knownToBeFull) {
+        append(BATCHES);
+        if (knownToBeFull) {
+            fillAllButTheLastReserve(0);
+        } else {
+            leaveFree(0);
+        }
 
         fixture.dirs().close();
 
