@@ -25,7 +25,7 @@ public record RecoverySources(List<RecoverySource> all, RecoverySource newest) {
         if (sources.isEmpty()) {
             throw new RecoveryRefusal(
                     "No metadata was found: neither a controller's log nor a broker's copy.",
-                    "Name them with --from. Brokers keep a copy from moldau.version 2 on.");
+                    "Name them with --from. From moldau.version 2 on, a broker's first log directory has a copy.");
         }
         RecoverySource newest = sources.stream()
                 .filter(source -> sources.stream().noneMatch(other -> lacksCommitted(source, other)))
