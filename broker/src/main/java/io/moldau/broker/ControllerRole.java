@@ -307,7 +307,7 @@ final class ControllerRole implements AutoCloseable {
                         .withLogins(settings.logins(services.random())),
                 Map.of());
         try {
-            DirectorySpace.makeRoomToStart(services.storage(), config.metadataLogDir());
+            DirectorySpace.makeRoomToStart(services.storage(), config.metadataLogDir(), config.logDirs());
             // Only a directory that exists has a mount.
             DurableDirectories.create(quorumConfig.directory());
             return MetadataQuorumNode.start(

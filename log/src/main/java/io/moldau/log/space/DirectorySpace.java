@@ -6,6 +6,7 @@ import io.moldau.log.storage.DiskException;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -93,6 +94,20 @@ public final class DirectorySpace {
         long held = reserve.heldBytes();
         if (held > 0 && storage.usableBytes(path) < Math.max(held, CONTROLLER_START_BYTES)) {
             reserve.giveUp();
+        }
+    }
+
+    /// As [#makeRoomToStart(LogStorage, Path)]. If that is not enough, log directories may hold space on that volume.
+    public static void makeRoomToStart(LogStorage storage, Path path, List<Path> logDirs) throws IOException {
+        makeRoomToStart(storage, path);
+        for (Path logDir : logDirs) {
+            try {
+                if (storage.usableBytes(path) < CONTROLLER_START_BYTES) {
+                    makeRoomToStart(storage, logDir);
+                }
+            } catch (IOException e) {
+                LOG.warn("Could not release the reserved disk space path={}", logDir, e);
+            }
         }
     }
 

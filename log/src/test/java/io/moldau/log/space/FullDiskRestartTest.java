@@ -113,6 +113,17 @@ class FullDiskRestartTest {
     }
 
     @Test
+    void aControllerStartsWithTheReserveOfALogDirectoryOnItsVolume() throws IOException {
+        Path metadata = Path.of("/metadata");
+        storage.createDirectories(metadata);
+        fillAllButTheLastReserve(0);
+
+        DirectorySpace.makeRoomToStart(storage, metadata, List.of(Path.of("/absent"), DIRECTORY));
+
+        assertThat(storage.usableBytes(metadata)).isEqualTo(MARKS.reserveBytes() / 4);
+    }
+
+    @Test
     void theDefaultReserveGrowsWithTheNumberOfLogs() throws IOException {
         storage.capacity(1L << 30);
         var space = fixture.log().space();
