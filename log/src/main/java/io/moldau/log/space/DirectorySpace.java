@@ -286,8 +286,7 @@ public final class DirectorySpace {
         }
         try {
             if (level() != SpaceLevel.AMPLE) {
-                long lastPart = marks(storage.totalBytes(path)).reserveBytes() / 4;
-                reserve.holdLast(Math.min(SpaceMarks.startBytes(logCount), lastPart));
+                reserve.holdLast(marks(storage.totalBytes(path)).reserveBytes());
             }
         } catch (IOException e) {
             LOG.warn("Not all space for the next start is reserved path={} cause=\"{}\"", path, e.getMessage());

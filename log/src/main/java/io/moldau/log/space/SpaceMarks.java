@@ -34,14 +34,10 @@ public record SpaceMarks(long shortBytes, long fullBytes, long reserveBytes) {
         return new SpaceMarks(Math.max(first, full), full, reserve);
     }
 
-    /// What a start of a directory with this many logs needs at most.
-    static long startBytes(int logs) {
-        return START_BYTES + START_BYTES_PER_LOG * logs;
-    }
-
-    /// With a reserve whose last quarter is enough for that start. In whole MiB, so that it seldom changes.
+    /// With a reserve whose last quarter is enough to start that many logs. In whole MiB, so that it seldom changes.
     SpaceMarks withReserveFor(int logs, long totalBytes) {
-        long needed = Math.min(4 * Math.ceilDiv(startBytes(logs), MIB) * MIB, totalBytes / 32);
+        long startBytes = START_BYTES + START_BYTES_PER_LOG * logs;
+        long needed = Math.min(4 * Math.ceilDiv(startBytes, MIB) * MIB, totalBytes / 32);
         return new SpaceMarks(shortBytes, fullBytes, Math.max(reserveBytes, needed));
     }
 

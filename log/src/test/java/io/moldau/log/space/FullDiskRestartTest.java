@@ -113,6 +113,17 @@ class FullDiskRestartTest {
     }
 
     @Test
+    void aStopWithLittleToWriteIsCleanAfterTheReserveWasReleased() {
+        fixture.append(fixture.batch(1));
+        leaveFree(16_000);
+        assertThat(fixture.log().space().look(MARKS, 0).level()).isEqualTo(SpaceLevel.FULL);
+
+        fixture.dirs().close();
+
+        assertThat(storage.list(DIRECTORY)).contains(".kafka_cleanshutdown", SpaceReserve.LAST_FILE_NAME);
+    }
+
+    @Test
     void aControllerStartsWithTheReserveOfALogDirectoryOnItsVolume() throws IOException {
         Path metadata = Path.of("/metadata");
         storage.createDirectories(metadata);
