@@ -646,7 +646,7 @@ final class LogDirectory implements LogJournal {
             } catch (StorageException e) {
                 LOG.error("Log directory could not be closed cleanly path={}", path, e);
             }
-            logs.forEach(this::fsyncRecords);
+            logs.stream().filter(log -> !inDoubt.test(log.topicPartition())).forEach(this::fsyncRecords);
         }
         abandon(logs);
     }

@@ -286,7 +286,8 @@ public final class DirectorySpace {
         }
         try {
             if (level() != SpaceLevel.AMPLE) {
-                reserve.holdLast(marks(storage.totalBytes(path)).reserveBytes());
+                long available = storage.usableBytes(path) + reserve.heldBytes();
+                reserve.holdLast(marks(storage.totalBytes(path)).keptForStart(available, logCount));
             }
         } catch (IOException e) {
             LOG.warn("Not all space for the next start is reserved path={} cause=\"{}\"", path, e.getMessage());

@@ -47,13 +47,10 @@ final class SpaceReserve {
         hold(most, bytes - bytes / 4);
     }
 
-    /// Restores the last part of a reserve of this size, with at most seven eighths of the free space. The rest is
-    /// enough for a stop that has little to write, and only a clean stop keeps replicas eligible after a reboot.
+    /// Brings the last part to at least this size.
     void holdLast(long bytes) throws IOException {
-        long held = size(last);
-        long possible = Math.min(bytes / 4, held + storage.usableBytes(LogStorage.parent(last)) / 8 * 7);
-        if (possible > held) {
-            hold(last, possible);
+        if (bytes > size(last)) {
+            hold(last, bytes);
         }
     }
 

@@ -124,6 +124,19 @@ class FullDiskRestartTest {
     }
 
     @Test
+    void idleLogsStopCleanlyAfterTheReserveWasReleased() {
+        append(1);
+        fixture.dirs().close();
+        var space = fixture.reopen().space();
+        leaveFree(MARKS.reserveBytes() / 4);
+        assertThat(space.look(MARKS, 0).level()).isEqualTo(SpaceLevel.FULL);
+
+        fixture.dirs().close();
+
+        assertThat(storage.list(DIRECTORY)).contains(".kafka_cleanshutdown", SpaceReserve.LAST_FILE_NAME);
+    }
+
+    @Test
     void aControllerStartsWithTheReserveOfALogDirectoryOnItsVolume() throws IOException {
         Path metadata = Path.of("/metadata");
         storage.createDirectories(metadata);
@@ -151,7 +164,7 @@ class FullDiskRestartTest {
         storage.capacity(1L << 30);
         space.look(MarkSettings.DEFAULTS, 1);
 
-        assertThat(storage.size(last)).isEqualTo(3 << 20);
+        assertThat(storage.size(last)).isEqualTo(5 << 20);
     }
 
     private PartitionLog log(int partition) {
