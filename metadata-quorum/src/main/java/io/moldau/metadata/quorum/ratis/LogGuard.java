@@ -120,7 +120,9 @@ final class LogGuard {
 
     private boolean contradictsCommitted(long term, long index) {
         long own = log.termAt(index);
-        return own >= 0 && own != term && index <= log.committed().getIndex();
+        TermIndex committed = log.committed();
+        // Terms only rise within a log, so a purged entry had at most the term of the last committed one.
+        return index <= committed.getIndex() && (own >= 0 ? own != term : term > committed.getTerm());
     }
 
     /// @param theirs null if the sender's release does not say

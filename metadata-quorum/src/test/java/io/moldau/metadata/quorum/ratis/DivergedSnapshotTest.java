@@ -21,6 +21,7 @@ class DivergedSnapshotTest {
     private static final List<Integer> OTHERS = List.of(1, 2);
 
     private OperatedQuorum quorum;
+    private long youngTerm;
 
     @BeforeEach
     void found(@TempDir Path root) throws Exception {
@@ -35,6 +36,7 @@ class DivergedSnapshotTest {
         quorum.start(IDS);
         quorum.write("young");
         quorum.awaitEverywhere("young");
+        youngTerm = leaderTerm();
         quorum.stop(IDS);
     }
 
@@ -44,14 +46,21 @@ class DivergedSnapshotTest {
         assertThat(quorum.faults.faults()).isEmpty();
     }
 
+    private long leaderTerm() throws Exception {
+        return quorum.awaitLeader().log().getLastEntryTermIndex().getTerm();
+    }
+
     private void continueWithoutVoterThreeAndPurge() throws Exception {
         quorum.start(OTHERS);
         for (int i = 0; i < 10; i++) {
             quorum.write("other-" + i);
         }
-        // A new term closes the segment, and only closed ones are purged.
-        quorum.stop(OTHERS);
-        quorum.start(OTHERS);
+        // A new term closes the segment, and only closed ones are purged. Split votes can have raised voter 3's term,
+        // and the later term would lead.
+        do {
+            quorum.stop(OTHERS);
+            quorum.start(OTHERS);
+        } while (leaderTerm() <= youngTerm);
         quorum.write("last");
         quorum.awaitEverywhere("last");
         for (Member member : quorum.running()) {
@@ -73,6 +82,29 @@ class DivergedSnapshotTest {
         Member third = quorum.member(3);
         quorum.await("voter 3 to refuse or follow", () -> third.reports(Hazard.STALE_METADATA) || third.has("last"));
         assertThat(third.has("last")).as("the snapshot is installed").isFalse();
+        assertThat(holds(quorum.directory(3).resolve("raft"), "young")).isTrue();
+    }
+
+    /// The later term wins the election, and the others have purged the entries that would show the conflict.
+    @Test
+    void aLeaderThatLacksPurgedEntriesIsRefused() throws Exception {
+        for (int term = 0; term < 4; term++) {
+            quorum.start(IDS);
+            quorum.write("young-" + term);
+            quorum.awaitEverywhere("young-" + term);
+            quorum.stop(IDS);
+        }
+        for (int id : OTHERS) {
+            quorum.restore(id);
+        }
+        continueWithoutVoterThreeAndPurge();
+        quorum.stop(OTHERS);
+
+        quorum.start(List.of(1, 3));
+
+        quorum.await(
+                "one to refuse the other",
+                () -> quorum.running().stream().anyMatch(member -> member.reports(Hazard.STALE_METADATA)));
         assertThat(holds(quorum.directory(3).resolve("raft"), "young")).isTrue();
     }
 
