@@ -286,8 +286,8 @@ public final class DirectorySpace {
         }
         try {
             if (level() != SpaceLevel.AMPLE) {
-                long available = storage.usableBytes(path) + reserve.heldBytes();
-                reserve.holdLast(marks(storage.totalBytes(path)).keptForStart(available, logCount));
+                SpaceMarks marks = marks(storage.totalBytes(path));
+                reserve.holdLast(marks.keptForStart(reserve.fillLast(marks.wantedAtStop()), logCount));
             }
         } catch (IOException e) {
             LOG.warn("Not all space for the next start is reserved path={} cause=\"{}\"", path, e.getMessage());

@@ -42,6 +42,11 @@ public record SpaceMarks(long shortBytes, long fullBytes, long reserveBytes) {
         return new SpaceMarks(shortBytes, fullBytes, Math.max(reserveBytes, needed));
     }
 
+    /// The reserve's last part, and the stop's share beside it. Bounded, because the stop writes it to find out.
+    long wantedAtStop() {
+        return reserveBytes / 4 + Math.min(reserveBytes / 4, MOST_RESERVE);
+    }
+
     /// How much of the available space a stop keeps for the next start. Only a clean stop keeps replicas eligible after
     /// a reboot, so it gets an eighth, or the space for its checkpoint if the start's fits too.
     long keptForStart(long availableBytes, int logs) {

@@ -1,5 +1,6 @@
 package io.moldau.log.space;
 
+import io.moldau.log.storage.DiskException;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -47,11 +48,23 @@ final class SpaceReserve {
         hold(most, bytes - bytes / 4);
     }
 
-    /// Brings the last part to at least this size.
-    void holdLast(long bytes) throws IOException {
-        if (bytes > size(last)) {
-            hold(last, bytes);
+    /// Grows the last part towards this size. Only writing shows a quota, which the free space does not.
+    ///
+    /// @return the size that it has reached
+    long fillLast(long bytes) throws IOException {
+        long held = size(last);
+        try {
+            holdLast(Math.max(held, Math.min(bytes, held + storage.usableBytes(LogStorage.parent(last)))));
+        } catch (IOException e) {
+            if (!DiskException.isFull(e)) {
+                throw e;
+            }
         }
+        return size(last);
+    }
+
+    void holdLast(long bytes) throws IOException {
+        hold(last, bytes);
     }
 
     private void hold(Path path, long bytes) throws IOException {

@@ -124,6 +124,28 @@ class FullDiskRestartTest {
     }
 
     @Test
+    void aStopWithLittleToWriteIsCleanWithOnlyTheLastReserve() {
+        fixture.append(fixture.batch(1));
+        fillAllButTheLastReserve(0);
+
+        fixture.dirs().close();
+
+        assertThat(storage.list(DIRECTORY)).contains(".kafka_cleanshutdown", SpaceReserve.LAST_FILE_NAME);
+    }
+
+    @Test
+    void aStopIsCleanUnderAQuotaThatTheFreeSpaceDoesNotShow() {
+        fixture.append(fixture.batch(1));
+        storage.capacity(1L << 30);
+        storage.quota(storage.totalBytes(DIRECTORY) - storage.usableBytes(DIRECTORY) + (2 << 20));
+        fixture.log().space().ranOut(new IOException("Disk quota exceeded"));
+
+        fixture.dirs().close();
+
+        assertThat(storage.list(DIRECTORY)).contains(".kafka_cleanshutdown", SpaceReserve.LAST_FILE_NAME);
+    }
+
+    @Test
     void idleLogsStopCleanlyAfterTheReserveWasReleased() {
         append(1);
         fixture.dirs().close();
