@@ -7,6 +7,7 @@ import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.NoOpRecord;
 import io.moldau.metadata.record.RecoveryRecord;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.pcollections.PVector;
 import org.pcollections.TreePVector;
 
@@ -48,6 +49,16 @@ public record MetadataHistory(
     /// Zero if none is known.
     public Uuid lastActivationId() {
         return activations.isEmpty() ? Uuid.ZERO : activations.getLast().id();
+    }
+
+    /// The activation under which a batch at this offset was written; null if unknown.
+    public @Nullable Activation activationAt(long offset) {
+        for (int i = activations.size() - 1; i >= 0; i--) {
+            if (activations.get(i).previousOffset() < offset) {
+                return activations.get(i);
+            }
+        }
+        return null;
     }
 
     boolean includes(Uuid activationId) {

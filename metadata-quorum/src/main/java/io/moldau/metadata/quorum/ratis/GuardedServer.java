@@ -68,16 +68,16 @@ final class GuardedServer {
     RequestVoteRequestProto stamped(RequestVoteRequestProto request) throws IOException {
         checkMayStand();
         return request.toBuilder()
-                .setUnknownFields(RaftStamp.of(log.incarnation(), null))
+                .setUnknownFields(RaftStamp.of(log.incarnation()))
                 .build();
     }
 
     AppendEntriesRequestProto stamped(AppendEntriesRequestProto request) throws IOException {
-        Integer fingerprint = request.hasPreviousLog()
-                ? log.fingerprint(request.getPreviousLog().getIndex())
-                : null;
+        BatchIdentity previous = request.hasPreviousLog()
+                ? log.identityAt(request.getPreviousLog().getIndex())
+                : BatchIdentity.UNKNOWN;
         return request.toBuilder()
-                .setUnknownFields(RaftStamp.of(log.incarnation(), fingerprint))
+                .setUnknownFields(RaftStamp.withPrevious(log.incarnation(), previous))
                 .build();
     }
 
@@ -87,7 +87,7 @@ final class GuardedServer {
                 .setUnknownFields(
                         request.getSnapshotChunk().getRequestIndex() == 0
                                 ? RaftStamp.withHistory(log.incarnation(), log.history())
-                                : RaftStamp.of(log.incarnation(), null))
+                                : RaftStamp.of(log.incarnation()))
                 .build();
     }
 

@@ -109,18 +109,15 @@ final class LogGuard {
 
     private boolean contradictsPrevious(AppendEntriesRequestProto request) throws IOException {
         TermIndex previous = TermIndex.valueOf(request.getPreviousLog());
-        if (log.termAt(previous.getIndex()) != previous.getTerm()) {
-            return contradictsCommitted(previous.getTerm(), previous.getIndex());
-        }
-        // Voters that were restored from copies can use a term a second time.
-        Integer theirs = RaftStamp.fingerprint(request);
-        Integer ours = theirs == null ? null : log.fingerprint(previous.getIndex());
-        return ours != null && !ours.equals(theirs);
+        long index = previous.getIndex();
+        boolean mustAgree = index <= log.committed().getIndex() || log.termAt(index) == previous.getTerm();
+        return contradictsCommitted(previous.getTerm(), index)
+                || (mustAgree && log.identityAt(index).contradicts(RaftStamp.previous(request)));
     }
 
     private boolean contradictsCommitted(long term, long index) {
-        long own = log.termAt(index);
         TermIndex committed = log.committed();
+        long own = index == committed.getIndex() ? committed.getTerm() : log.termAt(index);
         // Terms only rise within a log, so a purged entry had at most the term of the last committed one.
         return index <= committed.getIndex() && (own >= 0 ? own != term : term > committed.getTerm());
     }

@@ -1,6 +1,8 @@
 package io.moldau.metadata.quorum.ratis;
 
 import io.moldau.common.Uuid;
+import io.moldau.metadata.image.MetadataHistory;
+import io.moldau.metadata.image.MetadataHistory.Activation;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.quorum.AppliedMetadata;
 import io.moldau.metadata.record.MetadataRecord;
@@ -94,17 +96,86 @@ final class OwnLog {
         return entries;
     }
 
-    /// Distinguishes batches of the same term and index; null if there is no batch at that index.
-    @Nullable
-    Integer fingerprint(long index) throws IOException {
-        LogEntryProto entry = index < 0 ? null : entry(index);
-        if (entry == null || !entry.hasStateMachineLogEntry()) {
-            return null;
+    /// Of the last batch up to that index. The metadata's list of activations covers what was purged.
+    BatchIdentity identityAt(long index) throws IOException {
+        AppliedMetadata.Position position = applied.position();
+        long at = index;
+        LogEntryProto entry = entry(at);
+        while (entry != null && !entry.hasStateMachineLogEntry()) {
+            entry = entry(--at);
         }
-        ByteString data = entry.getStateMachineLogEntry().getLogData();
+        if (entry == null) {
+            return at > position.index()
+                    ? BatchIdentity.UNKNOWN
+                    : new BatchIdentity(null, activationsAt(position.image(), at));
+        }
+        Uuid activation = activationOf(entry, position);
+        return new BatchIdentity(fingerprint(entry), activation.equals(Uuid.ZERO) ? List.of() : List.of(activation));
+    }
+
+    private static int fingerprint(LogEntryProto batch) {
+        ByteString data = batch.getStateMachineLogEntry().getLogData();
         var crc = new CRC32C();
         crc.update(data.substring(0, Math.min(FINGERPRINT_BYTES, data.size())).toByteArray());
         return (int) crc.getValue() ^ data.size();
+    }
+
+    /// For an entry that is purged, and so may or may not have been a batch.
+    private static List<Uuid> activationsAt(MetadataImage image, long index) {
+        MetadataHistory history = image.history();
+        Activation last = history.activationAt(index);
+        if (last == null) {
+            return List.of();
+        }
+        if (index >= image.offset() || last.previousOffset() < 0) {
+            return List.of(last.id());
+        }
+        // The entry may be the change of term that precedes this activation's first batch.
+        Activation earlier = history.activationAt(last.previousOffset());
+        return earlier == null ? List.of() : List.of(earlier.id(), last.id());
+    }
+
+    /// Zero if unknown. A term has one activation, in its first batch, so at most that batch is decoded.
+    private Uuid activationOf(LogEntryProto batch, AppliedMetadata.Position position) throws IOException {
+        MetadataHistory history = position.image().history();
+        if (batch.getIndex() <= position.index()) {
+            return history.activationAt(batch.getIndex()) instanceof Activation known ? known.id() : Uuid.ZERO;
+        }
+        long at = startOfTerm(batch, position.index() + 1);
+        LogEntryProto first = entry(at);
+        while (first != null && !first.hasStateMachineLogEntry()) {
+            first = entry(++at);
+        }
+        return first == null
+                ? Uuid.ZERO
+                : activationIn(first, position.term() == batch.getTerm() ? history.lastActivationId() : Uuid.ZERO);
+    }
+
+    /// A binary search: after a start, all entries since the snapshot are not applied, and each heartbeat asks.
+    private long startOfTerm(LogEntryProto entry, long lowestIndex) {
+        long low = lowestIndex;
+        long high = entry.getIndex();
+        while (low < high) {
+            long middle = (low + high) >>> 1;
+            if (termAt(middle) < entry.getTerm()) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+
+    private static Uuid activationIn(LogEntryProto batch, Uuid otherwise) {
+        Uuid activation = otherwise;
+        for (MetadataRecord record :
+                EntryFormat.decode(batch.getStateMachineLogEntry().getLogData()).getRecordsList()) {
+            if (record.getNoOp().getActivationsCount() > 0) {
+                activation = MetadataRecords.uuid(
+                        record.getNoOp().getActivationsList().getLast().getId());
+            }
+        }
+        return activation;
     }
 
     /// Whether this log continues that incarnation after a recovery.
@@ -125,16 +196,7 @@ final class OwnLog {
         for (long index = position.index() + 1; index <= lastIndex; index++) {
             LogEntryProto entry = entry(index);
             if (entry != null && entry.hasStateMachineLogEntry()) {
-                Uuid activation = last.activationId();
-                for (MetadataRecord record : EntryFormat.decode(
-                                entry.getStateMachineLogEntry().getLogData())
-                        .getRecordsList()) {
-                    if (record.getNoOp().getActivationsCount() > 0) {
-                        activation = MetadataRecords.uuid(
-                                record.getNoOp().getActivationsList().getLast().getId());
-                    }
-                }
-                last = new LeaderHistory.Batch(activation, index, index);
+                last = new LeaderHistory.Batch(activationIn(entry, last.activationId()), index, index);
             }
         }
         return last;

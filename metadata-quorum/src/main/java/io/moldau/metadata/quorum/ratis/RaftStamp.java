@@ -2,6 +2,7 @@ package io.moldau.metadata.quorum.ratis;
 
 import io.moldau.common.Uuid;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnknownFieldSet;
 import org.jspecify.annotations.Nullable;
@@ -13,20 +14,23 @@ final class RaftStamp {
     private static final int INCARNATION = 1000;
     private static final int FINGERPRINT = 1001;
     private static final int HISTORY = 1002;
+    private static final int ACTIVATIONS = 1003;
 
     private RaftStamp() {}
 
     /// @param incarnation of the sender's log; zero if that has no metadata yet
-    /// @param fingerprint of the entry before those that are sent, null if there is none
-    static UnknownFieldSet of(Uuid incarnation, @Nullable Integer fingerprint) {
-        var fields = UnknownFieldSet.newBuilder()
-                .addField(
-                        INCARNATION,
-                        UnknownFieldSet.Field.newBuilder()
-                                .addFixed64(incarnation.mostSignificantBits())
-                                .addFixed64(incarnation.leastSignificantBits())
-                                .build());
-        if (fingerprint != null) {
+    static UnknownFieldSet of(Uuid incarnation) {
+        return UnknownFieldSet.newBuilder()
+                .addField(INCARNATION, ids(List.of(incarnation)))
+                .build();
+    }
+
+    /// For entries and heartbeats.
+    ///
+    /// @param previous of the sender's log before the entries that are sent
+    static UnknownFieldSet withPrevious(Uuid incarnation, BatchIdentity previous) {
+        var fields = of(incarnation).toBuilder().addField(ACTIVATIONS, ids(previous.activations()));
+        if (previous.fingerprint() instanceof Integer fingerprint) {
             fields.addField(
                     FINGERPRINT,
                     UnknownFieldSet.Field.newBuilder().addFixed32(fingerprint).build());
@@ -38,9 +42,7 @@ final class RaftStamp {
     static UnknownFieldSet withHistory(Uuid incarnation, LeaderHistory history) {
         var numbers = UnknownFieldSet.Field.newBuilder();
         history.toNumbers().forEach(numbers::addFixed64);
-        return of(incarnation, null).toBuilder()
-                .addField(HISTORY, numbers.build())
-                .build();
+        return of(incarnation).toBuilder().addField(HISTORY, numbers.build()).build();
     }
 
     /// Null if the sender does not say.
@@ -51,13 +53,26 @@ final class RaftStamp {
 
     /// Null if the sender does not say.
     static @Nullable Uuid incarnation(Message request) {
-        List<Long> halves = request.getUnknownFields().getField(INCARNATION).getFixed64List();
-        return halves.size() == 2 ? new Uuid(halves.get(0), halves.get(1)) : null;
+        List<Uuid> ids = ids(request, INCARNATION);
+        return ids.size() == 1 ? ids.getFirst() : null;
     }
 
-    /// Null if the sender does not say.
-    static @Nullable Integer fingerprint(Message request) {
+    /// As much as the sender says.
+    static BatchIdentity previous(Message request) {
         List<Integer> values = request.getUnknownFields().getField(FINGERPRINT).getFixed32List();
-        return values.isEmpty() ? null : values.getFirst();
+        return new BatchIdentity(values.isEmpty() ? null : values.getFirst(), ids(request, ACTIVATIONS));
+    }
+
+    private static UnknownFieldSet.Field ids(List<Uuid> ids) {
+        var halves = UnknownFieldSet.Field.newBuilder();
+        ids.forEach(id -> halves.addFixed64(id.mostSignificantBits()).addFixed64(id.leastSignificantBits()));
+        return halves.build();
+    }
+
+    private static List<Uuid> ids(Message request, int field) {
+        List<Long> halves = request.getUnknownFields().getField(field).getFixed64List();
+        return IntStream.range(0, halves.size() / 2)
+                .mapToObj(i -> new Uuid(halves.get(2 * i), halves.get(2 * i + 1)))
+                .toList();
     }
 }

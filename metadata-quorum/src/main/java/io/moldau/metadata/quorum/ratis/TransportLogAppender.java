@@ -246,7 +246,10 @@ final class TransportLogAppender extends LogAppenderBase {
                     // Ratis takes a heartbeat for a message without a position and goes on with the follower's last
                     // known match, which a follower that lost its log refuses for ever. With the position that the
                     // heartbeat had, the follower's word counts (RATIS-2523).
-                    getFollower().setNextIndex(getNextIndexForInconsistency(before + 1, reply.getNextIndex()));
+                    long next = getNextIndexForInconsistency(before + 1, reply.getNextIndex());
+                    // Only a follower with another history asks for more than this log has. Heartbeats would then
+                    // have no position, and its LogGuard nothing to compare.
+                    getFollower().setNextIndex(Math.min(next, getRaftLog().getNextIndex()));
                 }
             }
             case UNRECOGNIZED ->

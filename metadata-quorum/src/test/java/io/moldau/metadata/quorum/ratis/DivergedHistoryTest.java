@@ -1,0 +1,165 @@
+package io.moldau.metadata.quorum.ratis;
+
+import static io.moldau.metadata.quorum.ratis.OperatedQuorum.IDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.common.hazard.Hazard;
+import io.moldau.metadata.quorum.ratis.OperatedQuorum.Member;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A follower has purged the entries by which it would see that its leader has another history.
+@RunsIn(Part.CI)
+class DivergedHistoryTest {
+
+    private static final List<Integer> OTHERS = List.of(1, 2);
+
+    private OperatedQuorum quorum;
+
+    @BeforeEach
+    void found(@TempDir Path root) throws Exception {
+        quorum = new OperatedQuorum(
+                        root,
+                        Map.of(
+                                "raft.server.log.purge.gap", "1",
+                                "raft.server.log.purge.preservation.log.num", "0",
+                                "raft.server.log.segment.size.max", "2KB"))
+                .founded();
+        quorum.stop(IDS);
+        for (int id : IDS) {
+            quorum.backUp(id);
+        }
+    }
+
+    @AfterEach
+    void close() {
+        quorum.close();
+        assertThat(quorum.faults.faults()).isEmpty();
+    }
+
+    /// @param active whether the leader has a majority without that voter, and so has applied its log
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aVoterWithOnlyASnapshotAppendsNothingOfAReusedTerm(boolean active) throws Exception {
+        installSnapshotOn(3, OTHERS, "young");
+        long term = quorum.member(3).quorum.applied().position().term();
+        quorum.stop(IDS);
+        restoreOthersAndReach(term);
+        write("other", 40);
+        quorum.awaitEverywhere("other-39");
+        if (!active) {
+            quorum.stop(OTHERS);
+        }
+
+        quorum.start(List.of(1, 3));
+
+        Member third = quorum.member(3);
+        quorum.await(
+                "voter 3 to refuse or follow", () -> third.reports(Hazard.STALE_METADATA) || third.has("other-39"));
+        assertThat(third.has("other-39")).as("the histories are merged").isFalse();
+    }
+
+    @Test
+    void aVoterReportsAShorterLogOfAReusedTerm() throws Exception {
+        quorum.start(IDS);
+        write("young", 100);
+        quorum.awaitEverywhere("young-99");
+        purge(quorum.member(3), 50);
+        long term = quorum.member(3).quorum.applied().position().term();
+        quorum.stop(IDS);
+        restoreOthersAndReach(term);
+
+        quorum.start(IDS);
+
+        quorum.await("voter 3 to refuse", () -> quorum.member(3).reports(Hazard.STALE_METADATA));
+    }
+
+    @Test
+    void aVoterWithOnlyASnapshotReportsALeaderWithAnEarlierTermAtThatIndex(@TempDir Path aside) throws Exception {
+        List<Integer> young = List.of(1, 3);
+        quorum.start(young);
+        write("young", 100);
+        quorum.awaitEverywhere("young-99");
+        long youngTerm = leaderTerm();
+        quorum.stop(young);
+        for (int id : young) {
+            Files.move(quorum.directory(id), aside.resolve("n" + id));
+            quorum.restore(id);
+        }
+        restartUntilTerm(young, youngTerm + 1);
+        installSnapshotOn(2, young, "other");
+        long otherTerm = leaderTerm();
+        quorum.stop(IDS);
+        quorum.wipe(young);
+        for (int id : young) {
+            Files.move(aside.resolve("n" + id), quorum.directory(id));
+        }
+        restartUntilTerm(young, otherTerm + 1);
+        quorum.stop(young);
+
+        quorum.start(List.of(2, 3));
+
+        quorum.await("voter 2 to refuse", () -> quorum.member(2).reports(Hazard.STALE_METADATA));
+    }
+
+    /// Afterwards that voter has no entry after its snapshot.
+    private void installSnapshotOn(int id, List<Integer> others, String prefix) throws Exception {
+        quorum.start(others);
+        write(prefix, 10);
+        // A new term closes the segment, and only closed ones are purged.
+        restartUntilTerm(others, leaderTerm() + 1);
+        for (Member member : quorum.running()) {
+            purge(member, 10);
+        }
+        quorum.start(List.of(id));
+        quorum.awaitEverywhere(prefix + "-9");
+    }
+
+    private void purge(Member member, long index) throws Exception {
+        member.quorum.takeSnapshot().get(OperatedQuorum.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        var log = member.log();
+        quorum.await("the log to be purged", () -> log.getStartIndex() > index);
+    }
+
+    /// Split votes can skip that term, and then it takes another restore.
+    private void restoreOthersAndReach(long term) throws Exception {
+        do {
+            quorum.stop(OTHERS);
+            for (int id : OTHERS) {
+                quorum.restore(id);
+            }
+            restartUntilTerm(OTHERS, term);
+        } while (leaderTerm() != term);
+    }
+
+    private void restartUntilTerm(List<Integer> ids, long leastTerm) throws Exception {
+        do {
+            quorum.stop(ids);
+            quorum.start(ids);
+        } while (leaderTerm() < leastTerm);
+        String key = "term-" + leaderTerm();
+        quorum.write(key);
+        quorum.awaitEverywhere(key);
+    }
+
+    private long leaderTerm() throws Exception {
+        return quorum.awaitLeader().log().getLastEntryTermIndex().getTerm();
+    }
+
+    private void write(String prefix, int count) throws InterruptedException {
+        for (int i = 0; i < count; i++) {
+            quorum.write(prefix + "-" + i);
+        }
+    }
+}
