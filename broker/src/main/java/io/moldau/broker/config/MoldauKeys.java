@@ -180,7 +180,7 @@ public final class MoldauKeys {
             .importance(LOW)
             .describedAs("Disk space reserved beside logs and metadata in files named `.moldau-reserve`, and"
                     + " released when the disk is full so that essential writes succeed; the last quarter"
-                    + " is for a start on a full disk. -1 is 8 MiB, or about 4 KiB for each log if that is"
+                    + " is for a start on a full disk. -1 is 8 MiB, or about 6 KiB for each log if that is"
                     + " more, and at most a 32nd of the disk; 0 reserves none.");
 
     public static final ConfigKey<String> DURABILITY = ConfigKey.of(

@@ -92,7 +92,9 @@ public final class DirectorySpace {
     public static void makeRoomToStart(LogStorage storage, Path path) throws IOException {
         var reserve = new SpaceReserve(storage, path);
         long held = reserve.heldBytes();
-        if (held > 0 && storage.usableBytes(path) < Math.max(held, CONTROLLER_START_BYTES)) {
+        if (held > 0
+                && (storage.usableBytes(path) < Math.max(held, CONTROLLER_START_BYTES)
+                        || reserve.lacksSpaceFor(CONTROLLER_START_BYTES))) {
             reserve.giveUp();
         }
     }
@@ -336,10 +338,11 @@ public final class DirectorySpace {
             reserveFailed = false;
             return bytes;
         } catch (IOException e) {
+            // First, because the attempt has taken all free space, and a failed write of the metadata log is fatal.
+            reserve.giveUp();
             LOG.atLevel(reserveFailed || state.level() == SpaceLevel.FULL ? Level.DEBUG : Level.WARN)
                     .log("No space could be reserved path={} cause=\"{}\"", path, e.getMessage());
             reserveFailed = true;
-            reserve.giveUp();
             return 0;
         }
     }

@@ -18,8 +18,10 @@ public record SpaceMarks(long shortBytes, long fullBytes, long reserveBytes) {
     private static final long MOST_FULL = 1024 * MIB;
     private static final long MOST_RESERVE = 8 * MIB;
     private static final long START_BYTES = 256 << 10;
-    // A start and a stop each write the directory's checkpoint again. This covers a log with the longest topic name.
-    private static final long CHECKPOINT_BYTES_PER_LOG = 512;
+    // A start writes the directory's checkpoint again. This covers a log with the longest topic name.
+    private static final long START_BYTES_PER_LOG = 512;
+    // A stop has the journal and a new checkpoint at the same time, and each names every log.
+    private static final long STOP_BYTES_PER_LOG = 2 * START_BYTES_PER_LOG;
 
     /// As configured: -1 takes what suits a volume of that size, 0 does without.
     ///
@@ -37,7 +39,7 @@ public record SpaceMarks(long shortBytes, long fullBytes, long reserveBytes) {
     /// With a reserve whose last quarter is enough to start and stop that many logs. In whole MiB, so that it seldom
     /// changes.
     SpaceMarks withReserveFor(int logs, long totalBytes) {
-        long lastPart = START_BYTES + 2 * CHECKPOINT_BYTES_PER_LOG * logs;
+        long lastPart = START_BYTES + (START_BYTES_PER_LOG + STOP_BYTES_PER_LOG) * logs;
         long needed = Math.min(4 * Math.ceilDiv(lastPart, MIB) * MIB, totalBytes / 32);
         return new SpaceMarks(shortBytes, fullBytes, Math.max(reserveBytes, needed));
     }
@@ -50,8 +52,9 @@ public record SpaceMarks(long shortBytes, long fullBytes, long reserveBytes) {
     /// How much of the available space a stop keeps for the next start. Only a clean stop keeps replicas eligible after
     /// a reboot, so it gets an eighth, or the space for its checkpoint if the start's fits too.
     long keptForStart(long availableBytes, int logs) {
-        long checkpoint = CHECKPOINT_BYTES_PER_LOG * logs;
-        long kept = Math.min(availableBytes / 8 * 7, Math.max(availableBytes - checkpoint, checkpoint));
+        long kept = Math.min(
+                availableBytes / 8 * 7,
+                Math.max(availableBytes - STOP_BYTES_PER_LOG * logs, START_BYTES_PER_LOG * logs));
         return Math.min(kept, reserveBytes / 4);
     }
 

@@ -48,6 +48,23 @@ final class SpaceReserve {
         hold(most, bytes - bytes / 4);
     }
 
+    /// Whether the disk refuses that much more, as under a quota that the free space does not show. Writes it and takes
+    /// it back, so nothing else may need the space meanwhile.
+    boolean lacksSpaceFor(long bytes) throws IOException {
+        long held = size(most);
+        try {
+            try {
+                hold(most, held + bytes);
+            } finally {
+                hold(most, held);
+            }
+            return false;
+        } catch (IOException e) {
+            // The start itself reports any other error, with its remedy.
+            return DiskException.isFull(e);
+        }
+    }
+
     /// Grows the last part towards this size. Only writing shows a quota, which the free space does not.
     ///
     /// @return the size that it has reached

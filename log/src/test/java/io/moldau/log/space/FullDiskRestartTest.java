@@ -159,6 +159,39 @@ class FullDiskRestartTest {
     }
 
     @Test
+    void idleLogsWithTheLongestNamesStopCleanly() {
+        int count = 200;
+        for (int partition = 0; partition < count; partition++) {
+            var name = new TopicPartition("t".repeat(249), partition);
+            fixture.log(new TopicIdPartition(LogFixture.PARTITION.topicId(), name))
+                    .appendAsLeader(fixture.batch(1), LogFixture.EPOCH, AppendOrigin.CLIENT, time.milliseconds());
+        }
+        fixture.dirs().close();
+        var space = fixture.reopen().space();
+        long free = 2_048L * count;
+        leaveFree(free);
+        assertThat(space.look(new MarkSettings(2 * free, 2 * free, 4 * free), 0).level())
+                .isEqualTo(SpaceLevel.FULL);
+
+        fixture.dirs().close();
+
+        assertThat(storage.list(DIRECTORY)).contains(".kafka_cleanshutdown").noneMatch(name -> name.endsWith(".tmp"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0", "3145728, 80000"})
+    void aControllersStartGetsTheReserveUnderAQuotaThatTheFreeSpaceDoesNotShow(long belowQuota, long stillReserved)
+            throws IOException {
+        storage.capacity(1L << 30);
+        fixture.log().space().look(MARKS, 0);
+        storage.quota(storage.totalBytes(DIRECTORY) - storage.usableBytes(DIRECTORY) + belowQuota);
+
+        DirectorySpace.makeRoomToStart(storage, DIRECTORY);
+
+        assertThat(new SpaceReserve(storage, DIRECTORY).heldBytes()).isEqualTo(stillReserved);
+    }
+
+    @Test
     void aControllerStartsWithTheReserveOfALogDirectoryOnItsVolume() throws IOException {
         Path metadata = Path.of("/metadata");
         storage.createDirectories(metadata);
@@ -186,7 +219,7 @@ class FullDiskRestartTest {
         storage.capacity(1L << 30);
         space.look(MarkSettings.DEFAULTS, 1);
 
-        assertThat(storage.size(last)).isEqualTo(5 << 20);
+        assertThat(storage.size(last)).isEqualTo(7 << 20);
     }
 
     private PartitionLog log(int partition) {
