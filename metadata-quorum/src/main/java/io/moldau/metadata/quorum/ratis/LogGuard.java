@@ -11,6 +11,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /// Refuses Raft messages that would overwrite committed entries of this voter.
@@ -78,6 +79,7 @@ final class LogGuard {
         LogEntryProto conflict = firstConflict(request);
         if (request.getLeaderTerm() == divergedTerm
                 || (request.hasPreviousLog() && contradictsPrevious(request))
+                || reusesTerm(request)
                 || (conflict != null && conflict.getIndex() <= log.committed().getIndex())) {
             throw diverged(request.getServerRequest(), request.getLeaderTerm());
         }
@@ -105,6 +107,23 @@ final class LogGuard {
             }
         }
         return null;
+    }
+
+    /// Ratis skips an entry whose term and index it has, whatever is in it, and appends those that follow.
+    private boolean reusesTerm(AppendEntriesRequestProto request) throws IOException {
+        for (LogEntryProto entry : request.getEntriesList()) {
+            if (log.termAt(entry.getIndex()) == entry.getTerm()
+                    && log.entry(entry.getIndex()) instanceof LogEntryProto own
+                    && !batchData(own).equals(batchData(entry))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// Empty for a change of term or of voters.
+    private static ByteString batchData(LogEntryProto entry) {
+        return entry.getStateMachineLogEntry().getLogData();
     }
 
     private boolean contradictsPrevious(AppendEntriesRequestProto request) throws IOException {

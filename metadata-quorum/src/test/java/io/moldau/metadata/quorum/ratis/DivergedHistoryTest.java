@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A follower has purged the entries by which it would see that its leader has another history.
+/// Terms and indexes do not show a follower that its leader has another history.
 @RunsIn(Part.CI)
 class DivergedHistoryTest {
 
@@ -64,10 +64,23 @@ class DivergedHistoryTest {
 
         quorum.start(List.of(1, 3));
 
-        Member third = quorum.member(3);
-        quorum.await(
-                "voter 3 to refuse or follow", () -> third.reports(Hazard.STALE_METADATA) || third.has("other-39"));
-        assertThat(third.has("other-39")).as("the histories are merged").isFalse();
+        assertThatVoterThreeRefuses();
+    }
+
+    /// The leader's first append starts where the logs still agree, and includes all entries that differ.
+    @Test
+    void aVoterWithItsWholeLogAppendsNothingOfAReusedTerm() throws Exception {
+        quorum.start(IDS);
+        write("young", 10);
+        quorum.awaitEverywhere("young-9");
+        long term = quorum.member(3).quorum.applied().position().term();
+        quorum.stop(IDS);
+        restoreOthersAndReach(term);
+        write("other", 40);
+
+        quorum.start(IDS);
+
+        assertThatVoterThreeRefuses();
     }
 
     @Test
@@ -111,6 +124,13 @@ class DivergedHistoryTest {
         quorum.start(List.of(2, 3));
 
         quorum.await("voter 2 to refuse", () -> quorum.member(2).reports(Hazard.STALE_METADATA));
+    }
+
+    private void assertThatVoterThreeRefuses() throws InterruptedException {
+        Member third = quorum.member(3);
+        quorum.await(
+                "voter 3 to refuse or follow", () -> third.reports(Hazard.STALE_METADATA) || third.has("other-39"));
+        assertThat(third.has("other-39")).as("the histories are merged").isFalse();
     }
 
     /// Afterwards that voter has no entry after its snapshot.
