@@ -149,12 +149,34 @@ final class GuardedServer {
         checkLeader(request.getLeaderTerm(), RaftStamp.incarnation(request));
         return writes.write(request.getSnapshotChunk().getTermIndex().getIndex(), () -> {
             guard.check(request);
+            if (request.getSnapshotChunk().getDone()) {
+                truncateConflictWith(request);
+            }
             InstallSnapshotReplyProto reply = server.installSnapshot(request);
             if (request.getSnapshotChunk().getDone()) {
                 names.syncSnapshots();
             }
             return CompletableFuture.completedFuture(reply);
         });
+    }
+
+    /// Ratis keeps a segment that reaches beyond the snapshot. Its entries that were never committed would then pass
+    /// for committed ones. Earlier entries may be committed, so they stay until the snapshot is installed.
+    private void truncateConflictWith(InstallSnapshotRequestProto request) throws IOException {
+        TermIndexProto last = request.getSnapshotChunk().getTermIndex();
+        long ownTerm = log.termAt(last.getIndex());
+        if (ownTerm < 0
+                || ownTerm == last.getTerm()
+                || last.getIndex() <= log.committed().getIndex()) {
+            return;
+        }
+        if (request.getLeaderTerm() > log.currentTerm()) {
+            // This voter may still lead an earlier term. The next heartbeat ends that.
+            throw new IOException("this voter does not follow term " + request.getLeaderTerm() + " yet");
+        }
+        if (request.getLeaderTerm() == log.currentTerm()) {
+            log.truncate(last.getIndex());
+        }
     }
 
     private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {

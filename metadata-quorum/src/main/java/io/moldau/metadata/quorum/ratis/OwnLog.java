@@ -17,6 +17,7 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.IOUtils;
 import org.jspecify.annotations.Nullable;
 
 /// What this voter's open log says about its history. Thread-safe; may read the disk.
@@ -90,6 +91,11 @@ final class OwnLog {
     @Nullable
     LogEntryProto entry(long index) throws IOException {
         return entries.read(division.getRaftLog(), index);
+    }
+
+    /// Removes this entry and all later ones, durably. Only a follower may, and not beside an append.
+    void truncate(long index) throws IOException {
+        IOUtils.getFromFuture(division.getRaftLog().truncate(index), () -> "truncating the metadata log at " + index);
     }
 
     LogEntries entries() {

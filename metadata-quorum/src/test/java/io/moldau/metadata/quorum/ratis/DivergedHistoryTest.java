@@ -9,6 +9,7 @@ import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -124,6 +125,36 @@ class DivergedHistoryTest {
         quorum.start(List.of(2, 3));
 
         quorum.await("voter 2 to refuse", () -> quorum.member(2).reports(Hazard.STALE_METADATA));
+    }
+
+    /// The logs differ only in what was never committed, so nothing may be refused.
+    @Test
+    void aSnapshotReplacesUncommittedEntriesThatReachBeyondIt() throws Exception {
+        Member deposed;
+        long uncommitted;
+        // A leader without followers soon steps down, perhaps before it has appended enough.
+        do {
+            quorum.start(IDS);
+            quorum.write("young");
+            deposed = quorum.awaitLeader();
+            quorum.stop(allBut(deposed.id));
+            for (int i = 0; i < 40; i++) {
+                quorum.tryWrite(deposed, "abandoned", Duration.ofMillis(2));
+            }
+            uncommitted = deposed.log().getFlushIndex() - deposed.log().getLastCommittedIndex();
+            quorum.stop(IDS);
+        } while (uncommitted < 20);
+
+        installSnapshotOn(deposed.id, allBut(deposed.id), "other");
+        quorum.write("later");
+
+        quorum.awaitEverywhere("later");
+        var log = quorum.member(deposed.id).log();
+        assertThat(log.getStartIndex()).isEqualTo(log.getSnapshotIndex() + 1);
+    }
+
+    private static List<Integer> allBut(int id) {
+        return IDS.stream().filter(other -> other != id).toList();
     }
 
     private void assertThatVoterThreeRefuses() throws InterruptedException {
