@@ -217,10 +217,10 @@ final class SegmentIndexer {
         }
         // A torn write or a failed fsync leaves zeros, which pass for a first entry. After a failed fsync they appear
         // only once the page cache is gone, so possibly in a segment that needs no recovery.
-        if (!rebuild && indexes.times.beginsWithZeros()) {
-            rebuild = fitOf(new SparseIndex.Entry(0, 0), scratch) == Fit.OTHER;
+        if (!rebuild && indexes.times.keyOfZeroValue() >= 0) {
+            rebuild = isTornFirstTime(indexes.times.keyOfZeroValue(), scratch);
         }
-        if (!rebuild && indexes.offsets.beginsWithZeros()) {
+        if (!rebuild && indexes.offsets.keyOfZeroValue() == 0) {
             var header = segment.headers(scratch);
             rebuild = header.moveTo(0, segment.sizeInBytes())
                     && header.lastOffset() != baseOffset
@@ -240,6 +240,15 @@ final class SegmentIndexer {
             indexes.writeRebuilt();
         }
         return rebuild;
+    }
+
+    /// Not if the first batch has that timestamp: then its offset may be wrong, and the entry is the evidence.
+    private boolean isTornFirstTime(long timestamp, ByteBuffer scratch) throws IOException {
+        if (fitOf(new SparseIndex.Entry(timestamp, 0), scratch) != Fit.OTHER) {
+            return false;
+        }
+        var first = segment.headers(scratch);
+        return !first.moveTo(0, segment.sizeInBytes()) || first.maxTimestamp() != timestamp;
     }
 
     /// If both indexes agree, the batch's offset is wrong, and a rebuild would destroy the evidence.

@@ -60,7 +60,7 @@ final class SparseIndex {
     private volatile boolean unforced = true;
     private long lastKey = -1;
     private int lastValue;
-    private boolean beginsWithZeros;
+    private long keyOfZeroValue = -1;
 
     /// Entries of the file from `first` to `end`, exclusive, as they were while the index had those in memory.
     private record Block(Entries of, int first, int end, ByteBuffer bytes) {}
@@ -109,7 +109,7 @@ final class SparseIndex {
             if (nextKey <= key || nextValue <= value || nextValue > maxValue) {
                 return false;
             }
-            beginsWithZeros |= nextKey == 0 && nextValue == 0;
+            keyOfZeroValue = nextValue == 0 ? nextKey : keyOfZeroValue;
             key = nextKey;
             value = nextValue;
         }
@@ -121,9 +121,10 @@ final class SparseIndex {
         return true;
     }
 
-    /// Whether the first entry that [#load] found is all zeros: the only place where they are in order.
-    boolean beginsWithZeros() {
-        return beginsWithZeros;
+    /// The key of the first entry that [#load] found if its value is zero, otherwise -1. Only there is an entry that
+    /// ends in zeros in order.
+    long keyOfZeroValue() {
+        return keyOfZeroValue;
     }
 
     /// How many entries the file has, -1 if it is missing or cannot be right.
@@ -151,7 +152,7 @@ final class SparseIndex {
     /// Forgets every entry; the file is emptied by the next [#write].
     void reset() {
         entries = Entries.NONE;
-        beginsWithZeros = false;
+        keyOfZeroValue = -1;
         written = 0;
         lastKey = -1;
         lastValue = 0;

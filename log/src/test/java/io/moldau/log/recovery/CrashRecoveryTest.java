@@ -150,8 +150,10 @@ class CrashRecoveryTest {
         assertThat(LogFixture.records(log)).hasSize(9);
     }
 
-    @Test
-    void zerosOfATornTimeIndexAreNoEntry() throws Exception {
+    /// Seed 280046 found the entry of which a part was written.
+    @ParameterizedTest
+    @ValueSource(ints = {0, 6, 8})
+    void zerosOfATornTimeIndexAreNoEntry(int writtenBytes) throws Exception {
         var fixture = new LogFixture(storage, DIRECTORY, time);
         fixture.append(fixture.batch(3));
         fixture.dirs().runMaintenance(time.milliseconds() + 10_000);
@@ -163,12 +165,14 @@ class CrashRecoveryTest {
         storage.killProcess();
         Path index = DIRECTORY.resolve("topic-0/00000000000000000000.timeindex");
         byte[] torn = storage.readAll(index);
-        Arrays.fill(torn, 0, 12, (byte) 0);
+        Arrays.fill(torn, writtenBytes, 12, (byte) 0);
         storage.overwrite(index, torn);
 
         fixture.reopen().flush();
 
-        assertThat(ByteBuffer.wrap(storage.readAll(index)).getLong()).isPositive();
+        var first = ByteBuffer.wrap(storage.readAll(index));
+        assertThat(first.getLong()).isPositive();
+        assertThat(first.getInt()).as("the last offset of a batch").isPositive();
     }
 
     /// Pages that a failed fsync dropped read as written until the machine restarts, so recovery can have accepted
