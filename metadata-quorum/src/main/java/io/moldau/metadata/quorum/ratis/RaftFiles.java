@@ -1,5 +1,6 @@
 package io.moldau.metadata.quorum.ratis;
 
+import io.moldau.common.FullDisk;
 import io.moldau.common.Uuid;
 import io.moldau.common.disk.DurableDirectories;
 import io.moldau.common.disk.NewerFormatException;
@@ -99,7 +100,10 @@ final class RaftFiles {
         } catch (NewerFormatException e) {
             throw e;
         } catch (IOException e) {
-            throw new IOException(e.getMessage() + ". " + QuorumDirectory.remedyFor(directory), e);
+            String remedy = FullDisk.isCauseOf(e)
+                    ? "Free disk space there, then start this node again"
+                    : QuorumDirectory.remedyFor(directory);
+            throw new IOException(e.getMessage() + ". " + remedy, e);
         }
     }
 

@@ -139,6 +139,24 @@ class FullMetadataDiskTest {
         assertThat(faults.faults()).isEmpty();
     }
 
+    @Test
+    void aStartWithoutSpaceDoesNotAdviseMovingTheMetadataAway() throws Exception {
+        write();
+        quorum.close();
+        Path current = directory.groupDirectory().resolve("current");
+        Files.delete(current.resolve("raft-meta"));
+        Files.createSymbolicLink(current.resolve("raft-meta.tmp"), FULL);
+        var files = new RaftFiles(
+                root,
+                directory.groupDirectory(),
+                CLUSTER,
+                directory.directoryId(),
+                directory.commitMark(),
+                directory.voteMark());
+
+        assertThatThrownBy(files::check).hasMessageEndingWith("Free disk space there, then start this node again");
+    }
+
     private Path snapshots() throws IOException {
         try (var files = LiveFiles.walk(directory.raftDirectory())) {
             return files.filter(file -> file.endsWith("sm")).findFirst().orElseThrow();
