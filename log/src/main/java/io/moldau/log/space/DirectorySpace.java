@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,6 +65,7 @@ public final class DirectorySpace {
     private volatile long timesFull;
     private volatile MarkSettings lastSettings = MarkSettings.DEFAULTS;
     private volatile int logCount;
+    private volatile BooleanSupplier mayReserve = () -> true;
 
     // Guarded by this.
     private boolean ranOut;
@@ -92,9 +94,7 @@ public final class DirectorySpace {
     public static void makeRoomToStart(LogStorage storage, Path path) throws IOException {
         var reserve = new SpaceReserve(storage, path);
         long held = reserve.heldBytes();
-        if (held > 0
-                && (storage.usableBytes(path) < Math.max(held, CONTROLLER_START_BYTES)
-                        || reserve.lacksSpaceFor(CONTROLLER_START_BYTES))) {
+        if (held > 0 && (storage.usableBytes(path) < held || lacksSpaceToStart(storage, path))) {
             reserve.giveUp();
         }
     }
@@ -104,13 +104,18 @@ public final class DirectorySpace {
         makeRoomToStart(storage, path);
         for (Path logDir : logDirs) {
             try {
-                if (storage.usableBytes(path) < CONTROLLER_START_BYTES) {
+                if (new SpaceReserve(storage, logDir).heldBytes() > 0 && lacksSpaceToStart(storage, path)) {
                     makeRoomToStart(storage, logDir);
                 }
             } catch (IOException e) {
                 LOG.warn("Could not release the reserved disk space path={}", logDir, e);
             }
         }
+    }
+
+    private static boolean lacksSpaceToStart(LogStorage storage, Path path) throws IOException {
+        return storage.usableBytes(path) < CONTROLLER_START_BYTES
+                || new SpaceReserve(storage, path).lacksSpaceFor(CONTROLLER_START_BYTES);
     }
 
     /// Whether that is the name of a file that only reserves space.
@@ -275,6 +280,12 @@ public final class DirectorySpace {
         return storage.usableBytes(path) - marks.shortBytes() - marks.reserveBytes();
     }
 
+    /// Leaves the reserve as it is while that is false. Under a quota that the free space does not show, writing the
+    /// reserve takes all space for a moment, which would end a controller in its first election.
+    public void reserveOnlyIf(BooleanSupplier controllerHasStarted) {
+        mayReserve = controllerHasStarted;
+    }
+
     /// The number of logs in the directory, on which the space for a start depends.
     public void noteLogCount(int count) {
         logCount = count;
@@ -316,8 +327,8 @@ public final class DirectorySpace {
             // Somebody else fills the disk. Better now than when the metadata log is told that there is no space.
             reserve.giveUpMost();
             held = reserve.heldBytes();
-        } else if (level == SpaceLevel.AMPLE && held != marks.reserveBytes()) {
-            held = hold(marks.reserveBytes());
+        } else if (level == SpaceLevel.AMPLE && held != marks.reserveBytes() && mayReserve.getAsBoolean()) {
+            held = hold(marks.reserveBytes(), lacking > 0 ? marks.shortBytes() / 2 : 0);
             if (held == 0 && before.level() == SpaceLevel.FULL) {
                 // The disk says that there is room and takes nothing: a quota, or no more inodes.
                 level = SpaceLevel.FULL;
@@ -332,9 +343,11 @@ public final class DirectorySpace {
         return now;
     }
 
-    private long hold(long bytes) throws IOException {
+    /// @param freeBytes what the disk says is free beside it, at least. Under a quota that may be wrong, and the
+    ///     reserve must not take the space of the controller's next election.
+    private long hold(long bytes, long freeBytes) throws IOException {
         try {
-            reserve.hold(bytes);
+            reserve.hold(bytes, Math.min(freeBytes, CONTROLLER_START_BYTES));
             reserveFailed = false;
             return bytes;
         } catch (IOException e) {

@@ -42,9 +42,10 @@ final class SpaceReserve {
         return storage.exists(path) ? storage.size(path) : 0;
     }
 
-    /// Brings the files to this size together.
-    void hold(long bytes) throws IOException {
+    /// Brings the files to this size together, and fails unless `spareBytes` more can be written.
+    void hold(long bytes, long spareBytes) throws IOException {
         hold(last, bytes / 4);
+        hold(most, bytes - bytes / 4 + spareBytes);
         hold(most, bytes - bytes / 4);
     }
 

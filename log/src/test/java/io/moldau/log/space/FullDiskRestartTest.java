@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -179,7 +180,7 @@ class FullDiskRestartTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 0", "3145728, 80000"})
+    @CsvSource({"0, 0", "30000, 0", "3145728, 80000"})
     void aControllersStartGetsTheReserveUnderAQuotaThatTheFreeSpaceDoesNotShow(long belowQuota, long stillReserved)
             throws IOException {
         storage.capacity(1L << 30);
@@ -187,6 +188,8 @@ class FullDiskRestartTest {
         storage.quota(storage.totalBytes(DIRECTORY) - storage.usableBytes(DIRECTORY) + belowQuota);
 
         DirectorySpace.makeRoomToStart(storage, DIRECTORY);
+        // The reserve must not take back the space for the next election.
+        fixture.log().space().look(MARKS, 1);
 
         assertThat(new SpaceReserve(storage, DIRECTORY).heldBytes()).isEqualTo(stillReserved);
     }
@@ -200,6 +203,34 @@ class FullDiskRestartTest {
         DirectorySpace.makeRoomToStart(storage, metadata, List.of(Path.of("/absent"), DIRECTORY));
 
         assertThat(storage.usableBytes(metadata)).isEqualTo(MARKS.reserveBytes() / 4);
+    }
+
+    @Test
+    void aControllerStartsWithTheReserveOfALogDirectoryUnderItsQuota() throws IOException {
+        Path metadata = Path.of("/metadata");
+        storage.createDirectories(metadata);
+        storage.capacity(1L << 30);
+        fixture.log().space().look(MARKS, 0);
+        storage.quota(storage.totalBytes(DIRECTORY) - storage.usableBytes(DIRECTORY));
+
+        DirectorySpace.makeRoomToStart(storage, metadata, List.of(DIRECTORY));
+
+        assertThat(new SpaceReserve(storage, DIRECTORY).heldBytes()).isZero();
+        assertThat(storage.list(metadata)).isEmpty();
+    }
+
+    @Test
+    void theReserveIsWrittenOnlyAfterTheControllerHasStarted() {
+        storage.capacity(1L << 30);
+        var space = fixture.log().space();
+        var started = new AtomicBoolean();
+        space.reserveOnlyIf(started::get);
+
+        assertThat(space.look(MARKS, 0).level()).isEqualTo(SpaceLevel.AMPLE);
+        assertThat(storage.list(DIRECTORY)).noneMatch(DirectorySpace::isReserve);
+
+        started.set(true);
+        assertThat(space.look(MARKS, 1).reserveHeld()).isTrue();
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -16,14 +17,21 @@ import java.util.function.Supplier;
 public final class SpaceWatches {
     private final NodeContext node;
     private final List<DirectorySpace> spaces = new CopyOnWriteArrayList<>();
+    private BooleanSupplier mayReserve = () -> true;
 
     public SpaceWatches(NodeContext node) {
         this.node = node;
     }
 
+    /// See [DirectorySpace#reserveOnlyIf]. Precedes [#watch], on the same thread.
+    public void reserveOnlyIf(BooleanSupplier controllerHasStarted) {
+        mayReserve = controllerHasStarted;
+    }
+
     /// @param logs that live in these directories
     /// @param full told which of them are full whenever that changes
     public void watch(List<DirectorySpace> watched, Supplier<Collection<PartitionLog>> logs, Consumer<Set<Path>> full) {
+        watched.forEach(space -> space.reserveOnlyIf(mayReserve));
         spaces.addAll(watched);
         node.closings()
                 .opened(
