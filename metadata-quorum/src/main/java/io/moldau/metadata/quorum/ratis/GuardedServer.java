@@ -77,16 +77,20 @@ final class GuardedServer {
                 ? log.identityAt(request.getPreviousLog().getIndex())
                 : BatchIdentity.UNKNOWN;
         return request.toBuilder()
-                .setUnknownFields(RaftStamp.withPrevious(log.incarnation(), previous))
+                .setUnknownFields(RaftStamp.withIdentity(log.incarnation(), previous))
                 .build();
     }
 
     InstallSnapshotRequestProto stamped(InstallSnapshotRequestProto request) throws IOException {
+        InstallSnapshotRequestProto.SnapshotChunkProto chunk = request.getSnapshotChunk();
         // Ratis takes no later chunk of a transfer whose first one was refused.
         return request.toBuilder()
                 .setUnknownFields(
-                        request.getSnapshotChunk().getRequestIndex() == 0
-                                ? RaftStamp.withHistory(log.incarnation(), log.history())
+                        chunk.getRequestIndex() == 0
+                                ? RaftStamp.withHistory(
+                                        log.incarnation(),
+                                        log.identityAt(chunk.getTermIndex().getIndex()),
+                                        log.history())
                                 : RaftStamp.of(log.incarnation()))
                 .build();
     }

@@ -53,7 +53,7 @@ final class LogGuard {
         TermIndex snapshot = TermIndex.valueOf(request.getSnapshotChunk().getTermIndex());
         TermIndex committed = log.committed();
         if (request.getLeaderTerm() == divergedTerm
-                || contradictsCommitted(snapshot.getTerm(), snapshot.getIndex())
+                || contradicts(snapshot, RaftStamp.identity(request))
                 || (snapshot.getIndex() > committed.getIndex() && snapshot.getTerm() < committed.getTerm())) {
             throw diverged(request.getServerRequest(), request.getLeaderTerm());
         }
@@ -78,7 +78,8 @@ final class LogGuard {
         }
         LogEntryProto conflict = firstConflict(request);
         if (request.getLeaderTerm() == divergedTerm
-                || (request.hasPreviousLog() && contradictsPrevious(request))
+                || (request.hasPreviousLog()
+                        && contradicts(TermIndex.valueOf(request.getPreviousLog()), RaftStamp.identity(request)))
                 || reusesTerm(request)
                 || (conflict != null && conflict.getIndex() <= log.committed().getIndex())) {
             throw diverged(request.getServerRequest(), request.getLeaderTerm());
@@ -126,12 +127,12 @@ final class LogGuard {
         return entry.getStateMachineLogEntry().getLogData();
     }
 
-    private boolean contradictsPrevious(AppendEntriesRequestProto request) throws IOException {
-        TermIndex previous = TermIndex.valueOf(request.getPreviousLog());
-        long index = previous.getIndex();
-        boolean mustAgree = index <= log.committed().getIndex() || log.termAt(index) == previous.getTerm();
-        return contradictsCommitted(previous.getTerm(), index)
-                || (mustAgree && log.identityAt(index).contradicts(RaftStamp.previous(request)));
+    /// @param theirs of the leader's log up to that entry
+    private boolean contradicts(TermIndex entry, BatchIdentity theirs) throws IOException {
+        long index = entry.getIndex();
+        boolean mustAgree = index <= log.committed().getIndex() || log.termAt(index) == entry.getTerm();
+        return contradictsCommitted(entry.getTerm(), index)
+                || (mustAgree && log.identityAt(index).contradicts(theirs));
     }
 
     private boolean contradictsCommitted(long term, long index) {

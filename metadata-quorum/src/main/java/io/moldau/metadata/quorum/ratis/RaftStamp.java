@@ -25,12 +25,10 @@ final class RaftStamp {
                 .build();
     }
 
-    /// For entries and heartbeats.
-    ///
-    /// @param previous of the sender's log before the entries that are sent
-    static UnknownFieldSet withPrevious(Uuid incarnation, BatchIdentity previous) {
-        var fields = of(incarnation).toBuilder().addField(ACTIVATIONS, ids(previous.activations()));
-        if (previous.fingerprint() instanceof Integer fingerprint) {
+    /// @param identity of the sender's log before the entries that are sent, or at the end of the snapshot
+    static UnknownFieldSet withIdentity(Uuid incarnation, BatchIdentity identity) {
+        var fields = of(incarnation).toBuilder().addField(ACTIVATIONS, ids(identity.activations()));
+        if (identity.fingerprint() instanceof Integer fingerprint) {
             fields.addField(
                     FINGERPRINT,
                     UnknownFieldSet.Field.newBuilder().addFixed32(fingerprint).build());
@@ -39,10 +37,12 @@ final class RaftStamp {
     }
 
     /// For the first chunk of a snapshot.
-    static UnknownFieldSet withHistory(Uuid incarnation, LeaderHistory history) {
+    static UnknownFieldSet withHistory(Uuid incarnation, BatchIdentity identity, LeaderHistory history) {
         var numbers = UnknownFieldSet.Field.newBuilder();
         history.toNumbers().forEach(numbers::addFixed64);
-        return of(incarnation).toBuilder().addField(HISTORY, numbers.build()).build();
+        return withIdentity(incarnation, identity).toBuilder()
+                .addField(HISTORY, numbers.build())
+                .build();
     }
 
     /// Null if the sender does not say.
@@ -58,7 +58,7 @@ final class RaftStamp {
     }
 
     /// As much as the sender says.
-    static BatchIdentity previous(Message request) {
+    static BatchIdentity identity(Message request) {
         List<Integer> values = request.getUnknownFields().getField(FINGERPRINT).getFixed32List();
         return new BatchIdentity(values.isEmpty() ? null : values.getFirst(), ids(request, ACTIVATIONS));
     }

@@ -65,7 +65,7 @@ class DivergedHistoryTest {
 
         quorum.start(List.of(1, 3));
 
-        assertThatVoterThreeRefuses();
+        assertThatHistoriesStayApart();
     }
 
     /// The leader's first append starts where the logs still agree, and includes all entries that differ.
@@ -81,7 +81,7 @@ class DivergedHistoryTest {
 
         quorum.start(IDS);
 
-        assertThatVoterThreeRefuses();
+        assertThatHistoriesStayApart();
     }
 
     @Test
@@ -96,7 +96,29 @@ class DivergedHistoryTest {
 
         quorum.start(IDS);
 
-        quorum.await("voter 3 to refuse", () -> quorum.member(3).reports(Hazard.STALE_METADATA));
+        assertThatHistoriesStayApart();
+    }
+
+    /// After a start Ratis knows of no commit, and would install it.
+    @Test
+    void aShorterSnapshotOfAReusedTermIsRefused() throws Exception {
+        quorum.start(IDS);
+        write("young", 100);
+        quorum.awaitEverywhere("young-99");
+        long term = quorum.member(3).quorum.applied().position().term();
+        quorum.stop(IDS);
+        restoreOthersAndReach(term);
+        write("other", 40);
+        quorum.awaitEverywhere("other-39");
+        for (Member member : quorum.running()) {
+            purge(member, 10);
+        }
+
+        quorum.start(IDS);
+
+        assertThatHistoriesStayApart();
+        assertThat(OperatedQuorum.holds(quorum.directory(3).resolve("raft"), "other-39"))
+                .isFalse();
     }
 
     @Test
@@ -157,10 +179,13 @@ class DivergedHistoryTest {
         return IDS.stream().filter(other -> other != id).toList();
     }
 
-    private void assertThatVoterThreeRefuses() throws InterruptedException {
+    /// If an election lets voter 3 lead with a longer log, it is the others that refuse.
+    private void assertThatHistoriesStayApart() throws InterruptedException {
         Member third = quorum.member(3);
         quorum.await(
-                "voter 3 to refuse or follow", () -> third.reports(Hazard.STALE_METADATA) || third.has("other-39"));
+                "a voter to refuse, or voter 3 to follow",
+                () -> third.has("other-39")
+                        || quorum.running().stream().anyMatch(member -> member.reports(Hazard.STALE_METADATA)));
         assertThat(third.has("other-39")).as("the histories are merged").isFalse();
     }
 
