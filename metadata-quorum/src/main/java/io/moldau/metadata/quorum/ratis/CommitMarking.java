@@ -24,6 +24,8 @@ final class CommitMarking {
     private final long machineRun = CommitMark.machineRun();
 
     private boolean markLagsBehind;
+    /// After a start Ratis has applied only the snapshot, until it hears from a leader.
+    private volatile TermIndex markedAtStart = TermIndex.INITIAL_VALUE;
 
     CommitMarking(RaftMember member, CommitMark commitMark, QuorumDirectory directory, FaultHandler faults) {
         this.member = member;
@@ -65,16 +67,25 @@ final class CommitMarking {
     CommitMark.@Nullable Mark committed() {
         RatisStateMachine machine = member.stateMachine;
         @Nullable TermIndex last = machine == null ? null : machine.getLastAppliedTermIndex();
-        return last == null || last.getIndex() < 0
-                ? null
-                : new CommitMark.Mark((int) last.getTerm(), last.getIndex(), -1, machineRun);
+        if (last == null || last.getIndex() < markedAtStart.getIndex()) {
+            last = markedAtStart;
+        }
+        return last.getIndex() < 0 ? null : new CommitMark.Mark((int) last.getTerm(), last.getIndex(), -1, machineRun);
     }
 
-    void checkNothingCommittedIsLost(RaftServer.Division own) throws IOException {
+    /// Precedes any message of a leader.
+    void opened(RaftServer.Division own) throws IOException {
         CommitMark.Mark mark = commitMark.read();
+        markedAtStart = mark == null ? TermIndex.INITIAL_VALUE : TermIndex.valueOf(mark.term(), mark.index());
         if (mark == null) {
             return;
         }
+        checkNothingCommittedIsLost(own, mark);
+        // Removes the log's end at the last stop from the mark, since a leader may truncate below that.
+        advance();
+    }
+
+    private static void checkNothingCommittedIsLost(RaftServer.Division own, CommitMark.Mark mark) throws IOException {
         RaftLog log = own.getRaftLog();
         @Nullable TermIndex last = log.getLastEntryTermIndex();
         long lastIndex = Math.max(last == null ? -1 : last.getIndex(), log.getSnapshotIndex());

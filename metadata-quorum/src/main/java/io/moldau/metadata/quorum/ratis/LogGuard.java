@@ -28,7 +28,8 @@ final class LogGuard {
     private final TruncatedEntries truncated;
     private final Hazards hazards;
     private final Path directory;
-    /// The term of a leader whose log contradicts this one; not each of its messages shows that.
+    /// The term of a leader whose log contradicts this one; not each of its messages shows that. Forgotten at an
+    /// election, since voters with the right log can use that term too.
     private volatile long divergedTerm = -1;
 
     LogGuard(OwnLog log, Hazards hazards, Path directory) {
@@ -39,6 +40,7 @@ final class LogGuard {
     }
 
     void check(RequestVoteRequestProto request) throws IOException {
+        divergedTerm = -1;
         if (isForeign(RaftStamp.incarnation(request))) {
             throw new IOException("the candidate's log is not of incarnation " + log.committedIncarnation());
         }
@@ -96,6 +98,7 @@ final class LogGuard {
 
     /// This log is the leader's, or agrees with it.
     void agreed() {
+        divergedTerm = -1;
         hazards.clear(Hazard.FOREIGN_METADATA, SUBJECT);
         hazards.clear(Hazard.STALE_METADATA, SUBJECT);
     }

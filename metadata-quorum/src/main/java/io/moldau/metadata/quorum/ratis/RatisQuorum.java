@@ -477,7 +477,7 @@ public final class RatisQuorum implements MetadataQuorum {
         started.start();
         names.made();
         directory.markOpened();
-        commitMarking.checkNothingCommittedIsLost(own);
+        commitMarking.opened(own);
         whole = true;
         member.serving = guarded;
         if (!first.isEmpty()) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.common.hazard.Hazard;
 import io.moldau.metadata.quorum.ratis.OperatedQuorum.Member;
+import io.moldau.testing.Await;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
 import java.nio.file.Files;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -147,6 +149,60 @@ class DivergedHistoryTest {
         quorum.start(List.of(2, 3));
 
         quorum.await("voter 2 to refuse", () -> quorum.member(2).reports(Hazard.STALE_METADATA));
+    }
+
+    /// After a start Ratis has applied only the snapshot.
+    @Test
+    void aStartWithoutALeaderKeepsTheCommitAndAllowsATruncation() throws Exception {
+        quorum.start(IDS);
+        quorum.write("before");
+        quorum.awaitEverywhere("before");
+        quorum.member(3).quorum.takeSnapshot().get(OperatedQuorum.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        quorum.write("after");
+        quorum.awaitEverywhere("after");
+        quorum.stop(IDS);
+        var marks = new CommitMark(quorum.directory(3).resolve("commit.mark"));
+        CommitMark.Mark stopped = Objects.requireNonNull(marks.read());
+
+        quorum.start(List.of(3));
+
+        Await.until(
+                "the mark has no end",
+                () -> Objects.requireNonNull(marks.read()).end() < 0);
+        assertThat(marks.read()).isEqualTo(stopped.withEnd(-1));
+        quorum.stop(IDS);
+        assertThat(marks.read()).isEqualTo(stopped);
+    }
+
+    @Test
+    void aLeaderWithTheRightLogIsFollowedInARefusedTerm(@TempDir Path aside) throws Exception {
+        quorum.start(IDS);
+        write("young", 10);
+        quorum.awaitEverywhere("young-9");
+        // So that voter 3 cannot lead in the end.
+        quorum.stop(List.of(3));
+        quorum.write("latest");
+        quorum.awaitEverywhere("latest");
+        long refusedTerm = leaderTerm() + 2;
+        quorum.stop(IDS);
+        for (int id : OTHERS) {
+            Files.move(quorum.directory(id), aside.resolve("n" + id));
+        }
+        restoreOthersAndReach(refusedTerm);
+        quorum.start(IDS);
+        assertThatHistoriesStayApart();
+
+        quorum.stop(OTHERS);
+        quorum.wipe(OTHERS);
+        for (int id : OTHERS) {
+            Files.move(aside.resolve("n" + id), quorum.directory(id));
+            // As after split votes, so that the next election is for that term.
+            quorum.open(id).voteMark().write(new VoteMark.Vote(refusedTerm - 1, ""));
+        }
+        quorum.start(IDS);
+
+        quorum.write("later");
+        quorum.awaitEverywhere("later");
     }
 
     /// The logs differ only in what was never committed, so nothing may be refused.
