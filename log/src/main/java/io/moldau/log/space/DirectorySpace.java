@@ -356,6 +356,8 @@ public final class DirectorySpace {
             LOG.atLevel(reserveFailed || state.level() == SpaceLevel.FULL ? Level.DEBUG : Level.WARN)
                     .log("No space could be reserved path={} cause=\"{}\"", path, e.getMessage());
             reserveFailed = true;
+            // Also after a start, which does not know that the disk was full. Producers would use up the reserve.
+            ranOut |= freeBytes > 0 && DiskException.isFull(e) && state.level() != SpaceLevel.FULL;
             return 0;
         }
     }

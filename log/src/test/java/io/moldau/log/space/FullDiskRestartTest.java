@@ -220,6 +220,19 @@ class FullDiskRestartTest {
     }
 
     @Test
+    void aDirectoryIsFullAfterAStartIfItsReserveExceedsAQuota() {
+        storage.capacity(1L << 30);
+        var space = fixture.log().space();
+        storage.quota(storage.totalBytes(DIRECTORY) - storage.usableBytes(DIRECTORY) + MARKS.reserveBytes() - 1);
+        space.look(MARKS, 0);
+
+        assertThat(space.look(MARKS, 100).level()).isEqualTo(SpaceLevel.FULL);
+        assertThat(space.look(MARKS, 5_000).level()).isEqualTo(SpaceLevel.FULL);
+        storage.quota(Long.MAX_VALUE);
+        assertThat(space.look(MARKS, 10_000).level()).isEqualTo(SpaceLevel.AMPLE);
+    }
+
+    @Test
     void theReserveIsWrittenOnlyAfterTheControllerHasStarted() {
         storage.capacity(1L << 30);
         var space = fixture.log().space();
