@@ -179,6 +179,7 @@ final class GuardedServer {
             throw new IOException("this voter does not follow term " + request.getLeaderTerm() + " yet");
         }
         if (request.getLeaderTerm() == log.currentTerm()) {
+            guard.keepUncommitted(request.getLeaderTerm());
             log.truncate(last.getIndex());
         }
     }

@@ -67,8 +67,13 @@ final class LogGuard {
             throw diverged(request.getServerRequest(), request.getLeaderTerm());
         }
         if (history.lacks(log.lastBatchUpTo(log.last().getIndex()))) {
-            truncated.keep(log, committed.getIndex() + 1, request.getLeaderTerm());
+            keepUncommitted(request.getLeaderTerm());
         }
+    }
+
+    /// Copies the entries beyond the known commit aside, before a snapshot replaces them.
+    void keepUncommitted(long leaderTerm) throws IOException {
+        truncated.keep(log, log.committed().getIndex() + 1, leaderTerm);
     }
 
     /// Also keeps a copy of the entries that Ratis is about to truncate for this request.

@@ -47,6 +47,10 @@ final class TruncatedEntries {
         }
         DurableDirectories.create(folder);
         Path file = folder.resolve(String.format(Locale.ROOT, "term-%010d-offset-%d", leaderTerm, fromIndex));
+        if (Files.exists(file) && Files.size(file) > bytes.size()) {
+            // An installation is repeated after the log was truncated for it.
+            return;
+        }
         DurableFiles.replace(file, ByteBuffer.wrap(bytes.toByteArray()));
         LOG.warn(
                 "a new leader replaces metadata that is not known to be committed: offset={} batches={} copy={}",

@@ -213,8 +213,13 @@ class DivergedHistoryTest {
         // A leader without followers soon steps down, perhaps before it has appended enough.
         do {
             quorum.start(IDS);
-            quorum.write("young");
+            // The tail then begins with an activation, of which the next leader knows nothing.
             deposed = quorum.awaitLeader();
+            long elected = deposed.log().getLastCommittedIndex();
+            quorum.await(
+                    "the election's entry",
+                    () -> quorum.running().stream()
+                            .allMatch(one -> one.quorum.applied().position().index() >= elected));
             quorum.stop(allBut(deposed.id));
             for (int i = 0; i < 40; i++) {
                 quorum.tryWrite(deposed, "abandoned", Duration.ofMillis(2));
@@ -229,6 +234,8 @@ class DivergedHistoryTest {
         quorum.awaitEverywhere("later");
         var log = quorum.member(deposed.id).log();
         assertThat(log.getStartIndex()).isEqualTo(log.getSnapshotIndex() + 1);
+        assertThat(OperatedQuorum.holds(quorum.directory(deposed.id).resolve(TruncatedEntries.FOLDER), "abandoned"))
+                .isTrue();
     }
 
     private static List<Integer> allBut(int id) {
