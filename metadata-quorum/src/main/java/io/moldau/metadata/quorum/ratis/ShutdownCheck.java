@@ -46,7 +46,8 @@ final class ShutdownCheck {
     void repair(CommitMark.Mark committed) throws IOException {
         files.mark(committed);
         AppliedMetadata.Position position = applied.position();
-        if (position.index() != committed.index()) {
+        // Before a leader is heard only the snapshot is applied, and the log has the rest.
+        if (position.index() < 0 || position.index() > committed.index()) {
             throw new IOException("the metadata in memory is at offset " + position.index() + ", not at "
                     + committed.index() + ", so no snapshot can replace the files");
         }

@@ -170,8 +170,19 @@ class DivergedHistoryTest {
                 "the mark has no end",
                 () -> Objects.requireNonNull(marks.read()).end() < 0);
         assertThat(marks.read()).isEqualTo(stopped.withEnd(-1));
+        // The stop also repairs a snapshot that is older than the mark.
+        try (var files =
+                Files.newDirectoryStream(quorum.member(3).groupDirectory().resolve("sm"), "snapshot.*")) {
+            for (Path snapshot : files) {
+                if (!snapshot.toString().endsWith(".md5")) {
+                    Files.writeString(snapshot, "corrupt");
+                }
+            }
+        }
         quorum.stop(IDS);
         assertThat(marks.read()).isEqualTo(stopped);
+        assertThat(OperatedQuorum.holds(quorum.directory(3).resolve("raft"), "corrupt"))
+                .isFalse();
     }
 
     @Test
