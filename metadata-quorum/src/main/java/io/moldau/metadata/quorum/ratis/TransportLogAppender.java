@@ -231,8 +231,10 @@ final class TransportLogAppender extends LogAppenderBase {
         long before = request.hasPreviousLog() ? request.getPreviousLog().getIndex() : -1;
         switch (reply.getResult()) {
             case SUCCESS -> {
-                // A heartbeat's response says nothing about the disk.
-                if (!heartbeat) {
+                if (heartbeat) {
+                    // Its response says nothing about the disk, except that a follower commits only what is fsynced.
+                    hasCommitted(Math.min(before, reply.getFollowerCommit()));
+                } else {
                     matches(reply.getNextIndex());
                 }
             }
@@ -273,6 +275,15 @@ final class TransportLogAppender extends LogAppenderBase {
         if (nextIndex > getFollower().getNextIndex()) {
             getFollower().updateMatchIndex(nextIndex - 1);
             getFollower().increaseNextIndex(nextIndex);
+            getLeaderState().onFollowerSuccessAppendEntries(getFollower());
+        }
+    }
+
+    /// If the response to an append is lost, the follower refuses the repeat of entries that it has committed. It
+    /// would count as behind until the next write, and a new voter would not be added.
+    private void hasCommitted(long index) {
+        if (index > getFollower().getMatchIndex() && index < getFollower().getNextIndex()) {
+            getFollower().updateMatchIndex(index);
             getLeaderState().onFollowerSuccessAppendEntries(getFollower());
         }
     }

@@ -73,6 +73,18 @@ class ChangingVotersTest {
         assertThatThrownBy(() -> quorum.start(2, IDS)).hasMessageContaining("This quorum is dynamic");
     }
 
+    /// It commits the entries, and so refuses their repeat. No later write shows the leader that it has them.
+    @Test
+    void aVoterIsAddedThoughItsFirstResponseIsLost() throws Exception {
+        quorum.founded().convertToDynamic();
+        quorum.startDynamic(4);
+        quorum.loseNextAppendResponse(4);
+
+        quorum.add(4);
+
+        assertThat(quorum.voters()).extracting(Voter::nodeId).contains(4);
+    }
+
     @Test
     void aVoterBelowLevelTwoKeepsTheSetting() throws Exception {
         quorum.foundAt(MoldauVersion.LEVEL_1).founded().stop(List.of(3));

@@ -43,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -154,6 +155,7 @@ final class OperatedQuorum implements AutoCloseable {
     private final Map<Integer, Member> members = new ConcurrentSkipListMap<>();
     private final Map<String, Integer> ports = new ConcurrentHashMap<>();
     private final Map<Integer, Uuid> directoryIds = new HashMap<>();
+    private final Set<String> losesNextResponse = ConcurrentHashMap.newKeySet();
     private MoldauVersion level = MoldauVersion.LEVEL_0;
 
     OperatedQuorum(Path root) {
@@ -321,6 +323,11 @@ final class OperatedQuorum implements AutoCloseable {
                 () -> awaitLeader().quorum.removeVoter(id, voter.directoryId(), PATIENCE.toMillis()));
     }
 
+    /// That controller handles its next append, but the leader gets no response.
+    void loseNextAppendResponse(int id) {
+        losesNextResponse.add(InMemoryRaftNetwork.host(id));
+    }
+
     // ---- Addresses.
 
     /// These voters listen elsewhere from now on. The others learn it from their settings, at their next start.
@@ -353,6 +360,10 @@ final class OperatedQuorum implements AutoCloseable {
             @Override
             public CompletableFuture<ByteBuffer> send(
                     String host, int port, RaftMessage kind, ByteBuffer request, long timeoutMs) {
+                if (kind == RaftMessage.APPEND && losesNextResponse.remove(host)) {
+                    return memory.send(host, port, kind, request, PATIENCE.toMillis())
+                            .thenCompose(_ -> CompletableFuture.failedFuture(new TimeoutException()));
+                }
                 return Objects.equals(ports.get(host), port)
                         ? memory.send(host, port, kind, request, timeoutMs(kind, timeoutMs))
                         : CompletableFuture.failedFuture(new ConnectException("nobody listens at port " + port));
