@@ -74,7 +74,7 @@ final class GuardedServer {
 
     AppendEntriesRequestProto stamped(AppendEntriesRequestProto request) throws IOException {
         BatchIdentity previous = request.hasPreviousLog()
-                ? log.identityAt(request.getPreviousLog().getIndex())
+                ? log.batches().identityAt(request.getPreviousLog().getIndex())
                 : BatchIdentity.UNKNOWN;
         return request.toBuilder()
                 .setUnknownFields(RaftStamp.withIdentity(log.incarnation(), previous))
@@ -89,7 +89,8 @@ final class GuardedServer {
                         chunk.getRequestIndex() == 0
                                 ? RaftStamp.withHistory(
                                         log.incarnation(),
-                                        log.identityAt(chunk.getTermIndex().getIndex()),
+                                        log.batches()
+                                                .identityAt(chunk.getTermIndex().getIndex()),
                                         log.history())
                                 : RaftStamp.of(log.incarnation()))
                 .build();

@@ -63,10 +63,10 @@ final class LogGuard {
         if (history == null) {
             return;
         }
-        if (history.lacks(log.lastBatchUpTo(committed.getIndex()))) {
+        if (history.lacks(log.batches().lastBatchUpTo(committed.getIndex()))) {
             throw diverged(request.getServerRequest(), request.getLeaderTerm());
         }
-        if (history.lacks(log.lastBatchUpTo(log.last().getIndex()))) {
+        if (history.lacks(log.batches().lastBatchUpTo(log.last().getIndex()))) {
             keepUncommitted(request.getLeaderTerm());
         }
     }
@@ -140,7 +140,7 @@ final class LogGuard {
         long index = entry.getIndex();
         boolean mustAgree = index <= log.committed().getIndex() || log.termAt(index) == entry.getTerm();
         return contradictsCommitted(entry.getTerm(), index)
-                || (mustAgree && log.identityAt(index).contradicts(theirs));
+                || (mustAgree && log.batches().identityAt(index).contradicts(theirs));
     }
 
     private boolean contradictsCommitted(long term, long index) {
@@ -184,7 +184,8 @@ final class LogGuard {
         return " This controller keeps its log and follows no leader. Do not delete " + directory
                 + ": it may be the only copy. Start the other controllers with their latest directories. If those"
                 + " are lost and the cluster has controller.quorum.voters, continue with this log: stop the others,"
-                + " move their metadata directories aside, start them, and run 'moldau quorum resume' on them."
+                + " move their metadata directories aside, start them, and run 'moldau quorum resume' on as many"
+                + " of them as a majority needs (one, with three voters)."
                 + " Without that setting only their metadata can continue: leave them running, move this directory"
                 + " aside, and add this controller as a new voter. A node that has followed the abandoned history"
                 + " refuses the other: see 'moldau metadata accept --help'.";

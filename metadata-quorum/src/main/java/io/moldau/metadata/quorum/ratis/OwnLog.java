@@ -1,34 +1,27 @@
 package io.moldau.metadata.quorum.ratis;
 
 import io.moldau.common.Uuid;
-import io.moldau.metadata.image.MetadataHistory;
-import io.moldau.metadata.image.MetadataHistory.Activation;
-import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.quorum.AppliedMetadata;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import java.io.IOException;
 import java.util.List;
-import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.IOUtils;
 import org.jspecify.annotations.Nullable;
 
 /// What this voter's open log says about its history. Thread-safe; may read the disk.
 final class OwnLog {
 
-    /// Epoch, controller and time of creation come first in a batch.
-    private static final int FINGERPRINT_BYTES = 64;
-
     private final RaftServer.Division division;
     private final AppliedMetadata applied;
     private final LogEntries entries;
+    private final LogBatches batches;
     private final TermIndex markedAtStart;
 
     /// @param mark the commit mark at the start: Ratis itself knows of no commit until it hears from a leader
@@ -37,6 +30,8 @@ final class OwnLog {
         this.applied = applied;
         this.entries = entries;
         this.markedAtStart = mark == null ? TermIndex.INITIAL_VALUE : TermIndex.valueOf(mark.term(), mark.index());
+        this.batches = new LogBatches(
+                applied, this::entry, this::termAt, () -> committed().getIndex());
     }
 
     long currentTerm() {
@@ -102,86 +97,8 @@ final class OwnLog {
         return entries;
     }
 
-    /// Of the last batch up to that index. The metadata's list of activations covers what was purged.
-    BatchIdentity identityAt(long index) throws IOException {
-        AppliedMetadata.Position position = applied.position();
-        long at = index;
-        LogEntryProto entry = entry(at);
-        while (entry != null && !entry.hasStateMachineLogEntry()) {
-            entry = entry(--at);
-        }
-        if (entry == null) {
-            return at > position.index()
-                    ? BatchIdentity.UNKNOWN
-                    : new BatchIdentity(null, activationsAt(position.image(), at));
-        }
-        Uuid activation = activationOf(entry, position);
-        return new BatchIdentity(fingerprint(entry), activation.equals(Uuid.ZERO) ? List.of() : List.of(activation));
-    }
-
-    private static int fingerprint(LogEntryProto batch) {
-        ByteString data = batch.getStateMachineLogEntry().getLogData();
-        var crc = new CRC32C();
-        crc.update(data.substring(0, Math.min(FINGERPRINT_BYTES, data.size())).toByteArray());
-        return (int) crc.getValue() ^ data.size();
-    }
-
-    /// For an entry that is purged, and so may or may not have been a batch.
-    private static List<Uuid> activationsAt(MetadataImage image, long index) {
-        MetadataHistory history = image.history();
-        Activation last = history.activationAt(index);
-        if (last == null) {
-            return List.of();
-        }
-        if (index >= image.offset() || last.previousOffset() < 0) {
-            return List.of(last.id());
-        }
-        // The entry may be the change of term that precedes this activation's first batch.
-        Activation earlier = history.activationAt(last.previousOffset());
-        return earlier == null ? List.of() : List.of(earlier.id(), last.id());
-    }
-
-    /// Zero if unknown. A term has one activation, in its first batch, so at most that batch is decoded.
-    private Uuid activationOf(LogEntryProto batch, AppliedMetadata.Position position) throws IOException {
-        MetadataHistory history = position.image().history();
-        if (batch.getIndex() <= position.index()) {
-            return history.activationAt(batch.getIndex()) instanceof Activation known ? known.id() : Uuid.ZERO;
-        }
-        long at = startOfTerm(batch, position.index() + 1);
-        LogEntryProto first = entry(at);
-        while (first != null && !first.hasStateMachineLogEntry()) {
-            first = entry(++at);
-        }
-        return first == null
-                ? Uuid.ZERO
-                : activationIn(first, position.term() == batch.getTerm() ? history.lastActivationId() : Uuid.ZERO);
-    }
-
-    /// A binary search: after a start, all entries since the snapshot are not applied, and each heartbeat asks.
-    private long startOfTerm(LogEntryProto entry, long lowestIndex) {
-        long low = lowestIndex;
-        long high = entry.getIndex();
-        while (low < high) {
-            long middle = (low + high) >>> 1;
-            if (termAt(middle) < entry.getTerm()) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        return low;
-    }
-
-    private static Uuid activationIn(LogEntryProto batch, Uuid otherwise) {
-        Uuid activation = otherwise;
-        for (MetadataRecord record :
-                EntryFormat.decode(batch.getStateMachineLogEntry().getLogData()).getRecordsList()) {
-            if (record.getNoOp().getActivationsCount() > 0) {
-                activation = MetadataRecords.uuid(
-                        record.getNoOp().getActivationsList().getLast().getId());
-            }
-        }
-        return activation;
+    LogBatches batches() {
+        return batches;
     }
 
     /// Whether this log continues that incarnation after a recovery.
@@ -192,38 +109,6 @@ final class OwnLog {
     LeaderHistory history() {
         AppliedMetadata.Position position = applied.position();
         return new LeaderHistory(position.image().history().activations(), position.index());
-    }
-
-    /// The last batch up to that index, or the last applied one if that is later. Reads the entries that are not
-    /// applied, which after a start are all since the snapshot.
-    LeaderHistory.Batch lastBatchUpTo(long lastIndex) throws IOException {
-        AppliedMetadata.Position position = applied.position();
-        LeaderHistory.Batch last = lastAppliedBatch(position.image());
-        for (long index = position.index() + 1; index <= lastIndex; index++) {
-            LogEntryProto entry = entry(index);
-            if (entry != null && entry.hasStateMachineLogEntry()) {
-                last = new LeaderHistory.Batch(activationIn(entry, last.activationId()), index, index);
-            }
-        }
-        return last;
-    }
-
-    /// An image from a snapshot has the snapshot's index, which may be that of a change of voters or of term.
-    private LeaderHistory.Batch lastAppliedBatch(MetadataImage image) throws IOException {
-        Uuid activation = image.history().lastActivationId();
-        long index = image.offset();
-        for (LogEntryProto entry = entry(index); entry != null; entry = entry(index)) {
-            if (entry.hasStateMachineLogEntry()) {
-                return new LeaderHistory.Batch(activation, index, index);
-            }
-            index--;
-        }
-        // Purged, or fetched before this controller had a log. The last activation wrote a batch in this range.
-        var activations = image.history().activations();
-        return new LeaderHistory.Batch(
-                activation,
-                activations.isEmpty() ? index : activations.getLast().previousOffset() + 1,
-                index);
     }
 
     /// The incarnation in this log, committed or not; zero if there is none.
