@@ -13,6 +13,7 @@ import io.moldau.broker.controller.Controllers;
 import io.moldau.broker.controller.ListenerProbe;
 import io.moldau.broker.controller.OperatorRequests;
 import io.moldau.broker.controller.PeerRaftTransport;
+import io.moldau.broker.lifecycle.ControllerLocks;
 import io.moldau.broker.lifecycle.DataDirectories;
 import io.moldau.broker.lifecycle.LateController;
 import io.moldau.broker.lifecycle.StartException;
@@ -70,6 +71,7 @@ final class ControllerRole implements AutoCloseable {
     private final CompletableFuture<DataDirectories> directories;
     private final CompletableFuture<PeerClients> peers = new CompletableFuture<>();
     private final PeerRaftTransport transport = new PeerRaftTransport(peers);
+    private final ControllerLocks locks = new ControllerLocks();
     private final Admission admission;
     private final CompletableFuture<MetadataQuorumNode> quorum;
     private final NodeToController channel;
@@ -107,6 +109,11 @@ final class ControllerRole implements AutoCloseable {
         this.channel = new LateController(
                 quorum.thenApply(MetadataQuorumNode::nodeToController),
                 fetch -> admission.askedForMetadata(fetch.getBrokerId(), MetadataRecords.uuid(fetch.getIncarnation())));
+    }
+
+    /// Precedes the start of the quorum. The locks are held until [#close].
+    void lock(DataDirectories opened) throws IOException {
+        locks.acquire(config.metadataLogDir(), opened.directoryIds().keySet(), config.isBroker());
     }
 
     /// Completes if this controller is to found a cluster, with the id that another founder already has.
@@ -371,5 +378,6 @@ final class ControllerRole implements AutoCloseable {
         }
         admission.close();
         transport.close();
+        locks.close();
     }
 }

@@ -150,7 +150,7 @@ public final class Node implements AutoCloseable {
             // Where nobody has to be asked the quorum elects itself while the rest is put together.
             known = identity.known();
             if (known != null) {
-                opened.complete(openDirectories(known));
+                opened.complete(openDirectories(known, controller));
             }
             base = NodeBase.open(config, settings, services, access, resolver, seeds, controller, seen, closings);
             if (controller != null) {
@@ -172,7 +172,7 @@ public final class Node implements AutoCloseable {
             if (config.get(MoldauKeys.JOIN_ONLY)) {
                 requireFreeId(base);
             }
-            opened.complete(openDirectories(found.toString()));
+            opened.complete(openDirectories(found.toString(), controller));
         }
         storeControllers(opened.join(), base);
         running = startRoles(opened.join(), base, controller);
@@ -196,10 +196,14 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    private DataDirectories openDirectories(String clusterId) {
+    private DataDirectories openDirectories(String clusterId, @Nullable ControllerRole controller) throws IOException {
         // A broker keeps no metadata of its own: any directory will do.
         Path needed = config.isController() ? config.metadataLogDir() : null;
-        return DataDirectories.open(config.logDirs(), needed, config.nodeId(), clusterId, services.random());
+        var opened = DataDirectories.open(config.logDirs(), needed, config.nodeId(), clusterId, services.random());
+        if (controller != null) {
+            controller.lock(opened);
+        }
+        return opened;
     }
 
     /// Opens the controller's listeners. The others need this one for an election, whatever it is still busy with.

@@ -79,7 +79,7 @@ public final class DataDirectories {
             Map<Path, MetaProperties> known = new LinkedHashMap<>();
             for (Path directory : directories) {
                 try {
-                    locks.add(lock(directory));
+                    locks.add(lock(directory, "log.dirs"));
                     read(directory).ifPresent(meta -> known.put(directory, meta));
                 } catch (UnusableException e) {
                     unusable.put(directory, e);
@@ -188,13 +188,14 @@ public final class DataDirectories {
         return clusterId;
     }
 
-    private static FileLock lock(Path directory) throws UnusableException {
+    /// @param setting that names the directory
+    static FileLock lock(Path directory, String setting) throws UnusableException {
         try {
             DurableDirectories.create(directory);
         } catch (IOException e) {
             throw new UnusableException(
                     "Data directory " + directory + " cannot be created (" + reason(e)
-                            + "). Create it or name another one in log.dirs.",
+                            + "). Create it or name another one in " + setting + ".",
                     e);
         }
         Path file = directory.resolve(".lock");
@@ -212,7 +213,8 @@ public final class DataDirectories {
                     e);
         }
         throw new StartException("Data directory " + directory
-                + " is in use by another node. Stop that node or give this one a directory of its own in log.dirs.");
+                + " is in use by another node. Stop that node or give this one a directory of its own in " + setting
+                + ".");
     }
 
     private static @Nullable FileLock tryLock(FileChannel channel) throws IOException {
@@ -250,7 +252,7 @@ public final class DataDirectories {
         return e.getClass().getSimpleName() + ": " + e.getMessage();
     }
 
-    private static void release(List<FileLock> locks) {
+    static void release(List<FileLock> locks) {
         for (FileLock lock : locks) {
             try {
                 lock.acquiredBy().close();
