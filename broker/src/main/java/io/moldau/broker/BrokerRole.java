@@ -71,7 +71,10 @@ final class BrokerRole {
         node.closings().add("listeners", server);
         base.listeners().bind(server, false);
         assembly.start();
-        return registrar.ready().thenRun(server::startAccepting);
+        return registrar
+                .ready()
+                .thenCompose(_ -> base.assembly().spaces().reserveNow())
+                .thenRun(server::startAccepting);
     }
 
     /// Asks the controller to move this broker's leaders away, and waits for that.

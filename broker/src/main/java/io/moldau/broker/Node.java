@@ -142,7 +142,6 @@ public final class Node implements AutoCloseable {
                 : null;
 
         ClusterIdentity identity = new ClusterIdentity(config, seeds, controller, services.random());
-        CompletableFuture<Void> ready = new CompletableFuture<>();
         String known;
         NodeBase base;
         try {
@@ -154,8 +153,8 @@ public final class Node implements AutoCloseable {
             }
             base = NodeBase.open(config, settings, services, access, resolver, seeds, controller, seen, closings);
             if (controller != null) {
-                // A broker also serves beside a controller that is no voter.
-                base.assembly().spaces().reserveOnlyIf(config.isBroker() ? ready::isDone : controller::hasJoined);
+                // A broker reserves when it is ready, since it also serves beside a controller that is no voter.
+                base.assembly().spaces().reserveOnlyIf(() -> !config.isBroker() && controller.hasJoined());
                 listen(controller, base);
             }
         } finally {
@@ -176,7 +175,6 @@ public final class Node implements AutoCloseable {
         }
         storeControllers(opened.join(), base);
         running = startRoles(opened.join(), base, controller);
-        var _ = running.ready().thenAccept(ready::complete);
         reportKraftControllers(seeds, base, running.ready());
         if (controller != null) {
             controller.awaitStarted();

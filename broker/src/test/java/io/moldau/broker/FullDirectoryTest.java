@@ -89,6 +89,29 @@ class FullDirectoryTest {
         assertThat(faults.faults()).isEmpty();
     }
 
+    @Test
+    void aBrokerAcceptsNoClientBeforeItHasFoundAQuota() throws Exception {
+        var storage = new BreakableStorage();
+        storage.quotaPerFile(1_000_000);
+        var faults = new FaultHandler.Recording();
+        var config = NodeConfig.fromProperties(Map.of(
+                "listeners", "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0",
+                "log.dirs", data.toString(),
+                "moldau.storage.full.bytes", "1000000",
+                "moldau.storage.short.bytes", "2000000"));
+        try (Node node =
+                Node.start(config, NodeServices.real().withStorage(storage).withFaults(faults))) {
+            node.awaitReady(Duration.ofMinutes(2));
+            var space = node.logDirs().spaces().getFirst();
+
+            assertThat(space.level()).isEqualTo(SpaceLevel.FULL);
+
+            storage.quotaPerFile(Long.MAX_VALUE);
+            Await.until("writes to resume", () -> space.level() == SpaceLevel.AMPLE);
+        }
+        assertThat(faults.faults()).isEmpty();
+    }
+
     private static final io.moldau.common.TopicPartition PARTITION = new io.moldau.common.TopicPartition("t", 0);
 
     private static PartitionRegistration registration(TestCluster cluster) {

@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -63,6 +64,13 @@ public final class SpaceWatch implements AutoCloseable {
     /// Looks once, and from now on by itself.
     public void start() {
         lookAgainAfter(look());
+    }
+
+    /// Adds a check to the periodic ones. It may never complete if this is closed meanwhile.
+    public synchronized CompletableFuture<Void> checkNow() {
+        return thread.isShutdown()
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.runAsync(this::look, thread);
     }
 
     private synchronized void lookAgainAfter(long delayMs) {

@@ -329,8 +329,9 @@ public final class DirectorySpace {
             held = reserve.heldBytes();
         } else if (level == SpaceLevel.AMPLE && held != marks.reserveBytes() && mayReserve.getAsBoolean()) {
             held = hold(marks.reserveBytes(), lacking > 0 ? marks.shortBytes() / 2 : 0);
-            if (held == 0 && before.level() == SpaceLevel.FULL) {
+            if (ranOut || (held == 0 && before.level() == SpaceLevel.FULL)) {
                 // The disk says that there is room and takes nothing: a quota, or no more inodes.
+                ranOut = false;
                 level = SpaceLevel.FULL;
                 fullUntilMs = nowMs + FULL_MS;
             }
@@ -357,7 +358,7 @@ public final class DirectorySpace {
                     .log("No space could be reserved path={} cause=\"{}\"", path, e.getMessage());
             reserveFailed = true;
             // Also after a start, which does not know that the disk was full. Producers would use up the reserve.
-            ranOut |= freeBytes > 0 && DiskException.isFull(e) && state.level() != SpaceLevel.FULL;
+            ranOut |= freeBytes > 0 && DiskException.isFull(e);
             return 0;
         }
     }

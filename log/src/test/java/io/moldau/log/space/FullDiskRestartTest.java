@@ -224,8 +224,8 @@ class FullDiskRestartTest {
         storage.capacity(1L << 30);
         var space = fixture.log().space();
         storage.quota(storage.totalBytes(DIRECTORY) - storage.usableBytes(DIRECTORY) + MARKS.reserveBytes() - 1);
-        space.look(MARKS, 0);
 
+        assertThat(space.look(MARKS, 0).level()).isEqualTo(SpaceLevel.FULL);
         assertThat(space.look(MARKS, 100).level()).isEqualTo(SpaceLevel.FULL);
         assertThat(space.look(MARKS, 5_000).level()).isEqualTo(SpaceLevel.FULL);
         storage.quota(Long.MAX_VALUE);

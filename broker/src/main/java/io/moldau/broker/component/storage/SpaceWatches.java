@@ -8,14 +8,19 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// Watches how much room there is in the directories that a node writes to. Any thread may ask which they are.
 public final class SpaceWatches {
+    private static final long RESERVE_TIMEOUT_SECONDS = 5;
+
     private final NodeContext node;
+    private final List<SpaceWatch> watches = new CopyOnWriteArrayList<>();
     private final List<DirectorySpace> spaces = new CopyOnWriteArrayList<>();
     private BooleanSupplier mayReserve = () -> true;
 
@@ -33,7 +38,7 @@ public final class SpaceWatches {
     public void watch(List<DirectorySpace> watched, Supplier<Collection<PartitionLog>> logs, Consumer<Set<Path>> full) {
         watched.forEach(space -> space.reserveOnlyIf(mayReserve));
         spaces.addAll(watched);
-        node.closings()
+        SpaceWatch watch = node.closings()
                 .opened(
                         "disk space monitor",
                         new SpaceWatch(
@@ -45,8 +50,21 @@ public final class SpaceWatches {
                                 full,
                                 node.time(),
                                 node.tasks().scheduler("space"),
-                                node.faults()))
-                .start();
+                                node.faults()));
+        watches.add(watch);
+        watch.start();
+    }
+
+    /// Ends the condition of [#reserveOnlyIf] and writes the reserves. Clients must wait for that: under a quota that
+    /// the
+    /// free space does not show, they would use up the space that the start has released.
+    ///
+    /// @return done when each directory has its reserve or rejects produce requests, or when a disk is too slow
+    public CompletableFuture<Void> reserveNow() {
+        spaces.forEach(space -> space.reserveOnlyIf(() -> true));
+        return CompletableFuture.allOf(
+                        watches.stream().map(SpaceWatch::checkNow).toArray(CompletableFuture[]::new))
+                .completeOnTimeout(null, RESERVE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     public List<DirectorySpace> all() {

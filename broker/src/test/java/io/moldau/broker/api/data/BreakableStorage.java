@@ -21,6 +21,12 @@ public final class BreakableStorage implements LogStorage {
     private final Set<Path> broken = ConcurrentHashMap.newKeySet();
     private final Map<Path, Long> badSectors = new ConcurrentHashMap<>();
     private volatile long left = -1;
+    private volatile long fileQuota = Long.MAX_VALUE;
+
+    /// No file grows beyond this size, whatever the free space is.
+    public void quotaPerFile(long bytes) {
+        fileQuota = bytes;
+    }
 
     /// Reads of that byte fail in the file that was opened under this name.
     public void failReadsAt(Path file, long position) {
@@ -159,6 +165,9 @@ public final class BreakableStorage implements LogStorage {
         @Override
         public void write(ByteBuffer source, long position) throws IOException {
             check(file.path());
+            if (position + source.remaining() > fileQuota) {
+                throw new DiskException(path(), "write", new IOException("Disk quota exceeded"));
+            }
             file.write(source, position);
         }
 
