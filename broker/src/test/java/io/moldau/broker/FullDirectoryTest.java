@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -90,7 +91,7 @@ class FullDirectoryTest {
     }
 
     @Test
-    void aBrokerAcceptsNoClientBeforeItHasFoundAQuota() throws Exception {
+    void aBrokerHasFoundItsQuotaWhenItIsReady() throws Exception {
         var storage = new BreakableStorage();
         storage.quotaPerFile(1_000_000);
         var faults = new FaultHandler.Recording();
@@ -159,6 +160,71 @@ class FullDirectoryTest {
                     producer.send(new ProducerRecord<>("t", "after")).get(10, TimeUnit.SECONDS);
                 }
                 assertThat(registration(cluster).leaderEpoch()).isEqualTo(moved.leaderEpoch() + 1);
+            }
+        }
+    }
+
+    @Test
+    void aFollowerLeavesItsReserveToTheControllerAndCatchesUpLater() throws Exception {
+        var storage = new BreakableStorage();
+        try (var cluster = TestCluster.combined(data, 3).storage(1, storage)) {
+            cluster.start();
+            try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
+                    var producer = producer(cluster.bootstrapServers(), 120_000)) {
+                admin.createTopics(List.of(new NewTopic("t", Map.of(0, List.of(3, 2, 1)))))
+                        .all()
+                        .get();
+                producer.send(new ProducerRecord<>("t", "before")).get();
+                storage.leave(2 << 20);
+                var space = cluster.node(1).logDirs().spaces().getFirst();
+                Await.whileTrue(() -> !space.hasOnlyReserveLeft());
+
+                producer.send(new ProducerRecord<>("t", "not on the full disk")).get();
+
+                assertThat(cluster.node(1).logDirs().logs())
+                        .allMatch(log -> log.view().logEndOffset() <= 1);
+                Await.whileTrue(() -> registration(cluster).isr().contains(1));
+                storage.leave(100L << 30);
+                Await.whileTrue(() -> !registration(cluster).isr().contains(1));
+            }
+        }
+    }
+
+    @Test
+    void commitsAreReplicatedWhileAllDisksHaveOnlyTheirReserve() throws Exception {
+        var storage = new BreakableStorage();
+        try (var cluster = TestCluster.combined(data, 3)) {
+            for (int id = 1; id <= 3; id++) {
+                cluster.storage(id, storage).set(id, "min.insync.replicas", "2");
+                cluster.set(id, "transaction.state.log.num.partitions", "1");
+            }
+            cluster.start();
+            try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
+                    var producer = new KafkaProducer<>(
+                            Map.of("bootstrap.servers", cluster.bootstrapServers(), "transactional.id", "x"),
+                            new StringSerializer(),
+                            new StringSerializer())) {
+                admin.createTopics(List.of(new NewTopic("t", 1, (short) 3)))
+                        .all()
+                        .get();
+                producer.initTransactions();
+                producer.beginTransaction();
+                producer.send(new ProducerRecord<>("t", "open")).get();
+                storage.leave(2 << 20);
+                for (int id = 1; id <= 3; id++) {
+                    var space = cluster.node(id).logDirs().spaces().getFirst();
+                    Await.whileTrue(() -> !space.hasOnlyReserveLeft());
+                }
+
+                producer.commitTransaction();
+
+                Await.until(
+                        "the marker to be committed",
+                        () -> admin.describeTransactions(List.of("x"))
+                                        .description("x")
+                                        .get()
+                                        .state()
+                                == TransactionState.COMPLETE_COMMIT);
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.moldau.broker.replica;
 
+import io.moldau.broker.metadata.TopicNames;
 import io.moldau.broker.replica.Partition.Role;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
@@ -120,9 +121,10 @@ final class FollowerAppends {
             FollowerOutcome outcome;
             int size = records.sizeInBytes();
             try {
+                boolean paused = size > 0 && log.space().hasOnlyReserveLeft() && !mayUseReserve(records);
                 outcome = carryOut(term, () -> {
                     this.leaderHighWatermark = leaderHighWatermark;
-                    if (log.view().logEndOffset() == fetchOffset && size > 0) {
+                    if (log.view().logEndOffset() == fetchOffset && size > 0 && !paused) {
                         if (isEmpty()) {
                             copying = true;
                             hasOneSource = true;
@@ -146,6 +148,9 @@ final class FollowerAppends {
                         saveCommittingEpoch();
                     }
                 });
+                if (paused && outcome instanceof FollowerOutcome.Position) {
+                    outcome = new FollowerOutcome.DiskFull();
+                }
             } finally {
                 records.release();
             }
@@ -157,6 +162,17 @@ final class FollowerAppends {
         } else {
             partition.mailbox.submit(step);
         }
+    }
+
+    /// Inside the mailbox. Offset commits and transaction markers continue on a full disk, and wait for the ISR.
+    private boolean mayUseReserve(BufferRecords records) {
+        ByteBuffer batches = records.buffer();
+        return inSync
+                && (TopicNames.isInternal(partition.topicPartition().topic())
+                        || (batches.remaining() >= RecordBatch.HEADER_SIZE
+                                && new RecordBatch()
+                                        .wrapHeader(batches, batches.position())
+                                        .isControl()));
     }
 
     private boolean lacksEpochOf(FollowerTerm term) {

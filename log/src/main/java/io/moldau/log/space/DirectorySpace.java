@@ -62,6 +62,7 @@ public final class DirectorySpace {
     /// Written under this object's lock.
     private volatile State state = UNKNOWN;
 
+    private volatile boolean onlyReserveLeft;
     private volatile long timesFull;
     private volatile MarkSettings lastSettings = MarkSettings.DEFAULTS;
     private volatile int logCount;
@@ -138,6 +139,12 @@ public final class DirectorySpace {
 
     public SpaceLevel level() {
         return state.level();
+    }
+
+    /// Whether further writes would use the space of the reserve, or may do so because a start has not tested the disk
+    /// yet. Only essential ones should continue.
+    public boolean hasOnlyReserveLeft() {
+        return onlyReserveLeft;
     }
 
     /// How often the disk itself said that it is full.
@@ -225,6 +232,7 @@ public final class DirectorySpace {
         State now;
         synchronized (this) {
             ranOut = true;
+            onlyReserveLeft = true;
             timesFull++;
             if (state.level() != SpaceLevel.FULL) {
                 LOG.warn(
@@ -323,11 +331,15 @@ public final class DirectorySpace {
         long lacking = Math.max(0, marks.reserveBytes() - held);
         SpaceLevel level =
                 nowMs < fullUntilMs ? SpaceLevel.FULL : marks.next(before.level(), Math.max(0, usable - lacking));
+        boolean reserving = mayReserve.getAsBoolean();
+        boolean nearlyExhausted = level == SpaceLevel.FULL && usable - lacking < marks.replicationMarginBytes();
+        // Before the reserve is released, or a follower would take it.
+        onlyReserveLeft |= nearlyExhausted;
         if (usable < marks.fullBytes() / 4 && reserve.hasMore()) {
             // Somebody else fills the disk. Better now than when the metadata log is told that there is no space.
             reserve.giveUpMost();
             held = reserve.heldBytes();
-        } else if (level == SpaceLevel.AMPLE && held != marks.reserveBytes() && mayReserve.getAsBoolean()) {
+        } else if (level == SpaceLevel.AMPLE && held != marks.reserveBytes() && reserving) {
             held = hold(marks.reserveBytes(), lacking > 0 ? marks.shortBytes() / 2 : 0);
             if (ranOut || (held == 0 && before.level() == SpaceLevel.FULL)) {
                 // The disk says that there is room and takes nothing: a quota, or no more inodes.
@@ -341,6 +353,8 @@ public final class DirectorySpace {
         }
         State now = new State(level, usable, total, held > 0 && reserve.hasMore(), before.overBudget());
         state = now;
+        boolean untested = !reserving && lacking > 0 && !now.reserveHeld();
+        onlyReserveLeft = nearlyExhausted || nowMs < fullUntilMs || untested;
         return now;
     }
 

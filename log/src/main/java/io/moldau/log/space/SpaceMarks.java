@@ -44,6 +44,11 @@ public record SpaceMarks(long shortBytes, long fullBytes, long reserveBytes) {
         return new SpaceMarks(shortBytes, fullBytes, Math.max(reserveBytes, needed));
     }
 
+    /// What replication leaves free beside the reserve: followers keep writing between two checks of the disk.
+    long replicationMarginBytes() {
+        return Math.min(fullBytes, MOST_FULL) / 4;
+    }
+
     /// The reserve's last part, and the stop's share beside it. Bounded, because the stop writes it to find out.
     long wantedAtStop() {
         return reserveBytes / 4 + Math.min(reserveBytes / 4, MOST_RESERVE);

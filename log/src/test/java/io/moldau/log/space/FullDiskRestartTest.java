@@ -228,8 +228,10 @@ class FullDiskRestartTest {
         assertThat(space.look(MARKS, 0).level()).isEqualTo(SpaceLevel.FULL);
         assertThat(space.look(MARKS, 100).level()).isEqualTo(SpaceLevel.FULL);
         assertThat(space.look(MARKS, 5_000).level()).isEqualTo(SpaceLevel.FULL);
+        assertThat(space.hasOnlyReserveLeft()).isTrue();
         storage.quota(Long.MAX_VALUE);
         assertThat(space.look(MARKS, 10_000).level()).isEqualTo(SpaceLevel.AMPLE);
+        assertThat(space.hasOnlyReserveLeft()).isFalse();
     }
 
     @Test
@@ -241,9 +243,11 @@ class FullDiskRestartTest {
 
         assertThat(space.look(MARKS, 0).level()).isEqualTo(SpaceLevel.AMPLE);
         assertThat(storage.list(DIRECTORY)).noneMatch(DirectorySpace::isReserve);
+        assertThat(space.hasOnlyReserveLeft()).isTrue();
 
         started.set(true);
         assertThat(space.look(MARKS, 1).reserveHeld()).isTrue();
+        assertThat(space.hasOnlyReserveLeft()).isFalse();
     }
 
     @Test
