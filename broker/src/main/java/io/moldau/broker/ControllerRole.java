@@ -28,7 +28,6 @@ import io.moldau.common.ApiException;
 import io.moldau.common.Endpoint;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
-import io.moldau.common.disk.DurableDirectories;
 import io.moldau.common.memory.MemoryUse;
 import io.moldau.common.time.Timer;
 import io.moldau.log.space.DirectorySpace;
@@ -113,7 +112,9 @@ final class ControllerRole implements AutoCloseable {
 
     /// Precedes the start of the quorum. The locks are held until [#close].
     void lock(DataDirectories opened) throws IOException {
-        locks.acquire(config.metadataLogDir(), opened.directoryIds().keySet(), config.isBroker());
+        locks.acquire(
+                config.metadataLogDir().resolve(METADATA_DIRECTORY),
+                config.isBroker() ? List.of() : opened.directoryIds().keySet());
     }
 
     /// Completes if this controller is to found a cluster, with the id that another founder already has.
@@ -315,8 +316,6 @@ final class ControllerRole implements AutoCloseable {
                 Map.of());
         try {
             DirectorySpace.makeRoomToStart(services.storage(), config.metadataLogDir(), config.logDirs());
-            // Only a directory that exists has a mount.
-            DurableDirectories.create(quorumConfig.directory());
             return MetadataQuorumNode.start(
                     quorumConfig,
                     new MetadataQuorumNode.Services(

@@ -2,31 +2,25 @@ package io.moldau.broker.lifecycle;
 
 import java.io.IOException;
 import java.nio.channels.FileLock;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
-/// Locks the directories of a controller that its node's broker does not lock. Ratis' own lock comes too late for a
-/// second process, whose start has by then repaired files that the first one is writing. Thread-safe.
+/// Keeps a second process out of a controller's directories. Ratis' own lock comes too late, since a start has by then
+/// repaired files that the first process is writing. A broker's lock is held only while its logs are open. Thread-safe.
 public final class ControllerLocks implements AutoCloseable {
 
     private final List<FileLock> locks = new ArrayList<>();
 
-    /// @param logDirs those that are usable
+    /// Creates the quorum's directory if it is missing.
+    ///
+    /// @param logDirs those that no broker in this process locks
     /// @throws StartException if another node uses one of the directories
-    public synchronized void acquire(Path metadataDir, Collection<Path> logDirs, boolean isBroker) throws IOException {
-        boolean separate = true;
+    public synchronized void acquire(Path quorumDir, Collection<Path> logDirs) throws IOException {
+        locks.add(DataDirectories.lock(quorumDir, "metadata.log.dir"));
         for (Path logDir : logDirs) {
-            // A link or a second mount can give one directory two names.
-            separate &= !(Files.exists(metadataDir) && Files.isSameFile(metadataDir, logDir));
-            if (!isBroker) {
-                locks.add(DataDirectories.lock(logDir, "log.dirs"));
-            }
-        }
-        if (separate) {
-            locks.add(DataDirectories.lock(metadataDir, "metadata.log.dir"));
+            locks.add(DataDirectories.lock(logDir, "log.dirs"));
         }
     }
 

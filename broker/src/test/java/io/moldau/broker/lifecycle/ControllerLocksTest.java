@@ -7,6 +7,7 @@ import io.moldau.broker.TestNode;
 import io.moldau.log.dir.LogDirState;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,7 +33,18 @@ class ControllerLocksTest {
         try (var _ = TestNode.start(root.resolve("first"), "metadata.log.dir", metadata)) {
             assertThatThrownBy(() -> TestNode.start(root.resolve("second"), "metadata.log.dir", metadata))
                     .isInstanceOf(StartException.class)
-                    .hasMessageContainingAll(metadata + " is in use by another node", "metadata.log.dir");
+                    .hasMessageContainingAll(metadata, "is in use by another node", "metadata.log.dir");
+        }
+    }
+
+    /// As while the first process starts or stops, when its logs are not open.
+    @Test
+    void theQuorumOfACombinedNodeHasItsOwnLock() throws Exception {
+        TestNode.start(root).close();
+        try (var first = new ControllerLocks()) {
+            first.acquire(root.resolve("__cluster_metadata"), List.of());
+
+            assertThatThrownBy(() -> TestNode.start(root).close()).hasMessageContaining("is in use by another node");
         }
     }
 
