@@ -1,6 +1,7 @@
 package io.moldau.log.dir;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 import java.util.regex.Pattern;
 
 /// The content of `moldau-run-witness`. The witness is written before the mark that names its stamp, so it names the
@@ -14,7 +15,8 @@ final class RunWitness {
 
     /// Of fixed length, so that it can be overwritten in place.
     static byte[] toBytes(long writeCount, String markStamp) {
-        return "%019d %-107s\n".formatted(writeCount, markStamp).getBytes(StandardCharsets.UTF_8);
+        return String.format(Locale.ROOT, "%019d %-107s\n", writeCount, markStamp)
+                .getBytes(StandardCharsets.UTF_8);
     }
 
     /// Whether the witness was written after the mark that has this count and stamp.

@@ -3,6 +3,7 @@ package io.moldau.log.dir;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.recovery.PartitionMetadataFile;
 import io.moldau.log.segment.LogSegment;
+import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.storage.LogFile;
 import io.moldau.log.storage.LogStorage;
@@ -105,8 +106,8 @@ public final class TruncatedCopies {
     /// Copies a segment from that byte on into the folder, and fsyncs the file.
     static void copy(LogStorage storage, LogSegment segment, int from, Path folder) throws IOException {
         var buffer = ByteBuffer.allocate(BUFFER_BYTES);
-        try (LogFile target =
-                storage.open(folder.resolve("%020d.log".formatted(segment.baseOffset())), LogStorage.Access.CREATE)) {
+        try (LogFile target = storage.open(
+                SegmentFiles.path(folder, segment.baseOffset(), SegmentFiles.LOG), LogStorage.Access.CREATE)) {
             for (long at = from; at < segment.sizeInBytes(); at += buffer.limit()) {
                 buffer.clear().limit((int) Math.min(BUFFER_BYTES, segment.sizeInBytes() - at));
                 if (segment.file().read(buffer, at) == 0) {

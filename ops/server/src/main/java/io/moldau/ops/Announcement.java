@@ -28,14 +28,14 @@ final class Announcement {
                 .toList();
         if (forClients.isEmpty()) {
             return """
-                Moldau %s is ready: node %d, a controller, listens on %s
+                Moldau %s is ready: node %s, a controller, listens on %s
                   data  %s
                 %s  stop  Ctrl-C""".formatted(version, config.nodeId(), addresses(listeners), data, watch);
         }
         var addresses = addresses(forClients);
         var bootstrap = address(forClients.getFirst());
         return """
-                Moldau %s is ready: node %d listens on %s
+                Moldau %s is ready: node %s listens on %s
                   data  %s
                   try   echo hello | kcat -b %s -P -t greetings
                         kcat -b %s -C -t greetings -o beginning -e

@@ -97,7 +97,7 @@ record TopicReport(
         String own = settings.entrySet().stream()
                 .map(entry -> entry.getKey() + "=" + entry.getValue())
                 .collect(Collectors.joining(", "));
-        return "topic %s, id %s, partitions %d, replication factor %d, min in-sync %d%s\n\n%s"
+        return "topic %s, id %s, partitions %s, replication factor %s, min in-sync %s%s\n\n%s"
                 .formatted(
                         name,
                         id,

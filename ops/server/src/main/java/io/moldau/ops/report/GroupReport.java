@@ -159,7 +159,7 @@ public record GroupReport(Group group, List<Position> positions) {
     }
 
     private String head() {
-        return "group %s, %s, state %s%s, coordinator %s, members %d%s\n\n"
+        return "group %s, %s, state %s%s, coordinator %s, members %s%s\n\n"
                 .formatted(
                         PlainText.line(group.id()),
                         PlainText.line(group.kind()),

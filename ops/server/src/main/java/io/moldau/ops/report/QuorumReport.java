@@ -144,7 +144,7 @@ public record QuorumReport(String clusterId, int leaderId, long epoch, long high
                                             .toList()));
         }
         String leader = leaderId < 0 ? "none" : Integer.toString(leaderId);
-        return "cluster %s, leader %s, epoch %d, high watermark %d%n%n%s"
+        return "cluster %s, leader %s, epoch %s, high watermark %s%n%n%s"
                 .formatted(clusterId, leader, epoch, highWatermark, table);
     }
 
