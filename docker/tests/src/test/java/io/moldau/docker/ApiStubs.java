@@ -37,6 +37,7 @@ final class ApiStubs {
     private static final Pattern ENTRY_POINT = Pattern.compile("io/moldau/("
             + "(common|wire|junit|testcontainers)/.*"
             + "|(ops/Main|ops/cli/Tool|broker/Node|broker/config/NodeConfig|log/dir/LogDirs|log/PartitionLog"
+            + "|broker/lifecycle/StartException|log/storage/\\w+Exception"
             + "|log/storage/NioLogStorage)(\\$.*)?"
             + ")");
 

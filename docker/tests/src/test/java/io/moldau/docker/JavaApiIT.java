@@ -100,6 +100,8 @@ class JavaApiIT {
                     .contains(
                             "io/moldau/broker/NodeServices.class",
                             "io/moldau/broker/NodeView$Broker.class",
+                            "io/moldau/broker/lifecycle/StartException.class",
+                            "io/moldau/log/storage/CorruptLogException.class",
                             "io/moldau/log/LogConfig.class",
                             "io/moldau/log/AppendOutcome$Appended.class",
                             "io/moldau/metadata/image/TopicImage.class")
