@@ -33,6 +33,8 @@
     <!-- Flags every JVM of ours runs with; the launcher passes the same ones. -->
     <moldau.jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Djava.util.concurrent.ForkJoinPool.common.parallelism=4</moldau.jvm.flags>
     <moldau.test.flags/>
+    <!-- Tests format numbers and compare generated pages, which must not depend on the machine's language. -->
+    <moldau.test.locale>-Duser.language=en -Duser.country=US</moldau.test.locale>
     <!-- Test classes that run side by side, each in a JVM of its own, in the modules whose tests often wait. -->
     <moldau.test.forks>5</moldau.test.forks>
     <!-- The same in the other modules, where each further JVM only loads and compiles the same classes again. -->
@@ -210,7 +212,7 @@
           <version>3.6.1</version>
           <configuration>
             <forkCount>${moldau.test.forks.busy}</forkCount>
-            <argLine>${moldau.jvm.flags} -XX:+UseSerialGC ${moldau.test.jit} ${moldau.test.keys} -XX:ReservedCodeCacheSize=160m -Xmx1g -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=${moldau.test.leak.records} -Dio.netty.customResourceLeakDetector=io.moldau.testing.LeakRecorder -Djunit.jupiter.execution.timeout.default=${moldau.test.timeout} ${moldau.test.flags}</argLine>
+            <argLine>${moldau.jvm.flags} -XX:+UseSerialGC ${moldau.test.jit} ${moldau.test.keys} ${moldau.test.locale} -XX:ReservedCodeCacheSize=160m -Xmx1g -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=${moldau.test.leak.records} -Dio.netty.customResourceLeakDetector=io.moldau.testing.LeakRecorder -Djunit.jupiter.execution.timeout.default=${moldau.test.timeout} ${moldau.test.flags}</argLine>
             <systemPropertyVariables><moldau.part>${moldau.part}</moldau.part></systemPropertyVariables>
             <forkedProcessTimeoutInSeconds>${moldau.fork.timeout.seconds}</forkedProcessTimeoutInSeconds>
             <!-- The simulator and the Ratis clusters take longest, and so must not start last. -->
@@ -222,7 +224,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${moldau.jvm.flags} -XX:+UseSerialGC ${moldau.test.jit} ${moldau.test.keys} -XX:ReservedCodeCacheSize=160m -Xmx1g -Djunit.jupiter.execution.timeout.default=${moldau.test.timeout} ${moldau.test.flags}</argLine>
+            <argLine>${moldau.jvm.flags} -XX:+UseSerialGC ${moldau.test.jit} ${moldau.test.keys} ${moldau.test.locale} -XX:ReservedCodeCacheSize=160m -Xmx1g -Djunit.jupiter.execution.timeout.default=${moldau.test.timeout} ${moldau.test.flags}</argLine>
             <systemPropertyVariables><moldau.part>${moldau.part}</moldau.part></systemPropertyVariables>
             <forkedProcessTimeoutInSeconds>${moldau.fork.timeout.seconds}</forkedProcessTimeoutInSeconds>
             <runOrder>alphabetical</runOrder>

@@ -60,7 +60,9 @@ public final class FreePorts {
     @SuppressWarnings("resource") // the lock lives as long as the channel
     private static boolean claim(int port) {
         try {
-            var folder = Files.createDirectories(Path.of(System.getProperty("java.io.tmpdir"), "moldau-test-ports"));
+            // Another user's folder would not be writable.
+            var folder = Files.createDirectories(Path.of(
+                    System.getProperty("java.io.tmpdir"), "moldau-test-ports-" + System.getProperty("user.name")));
             var channel = FileChannel.open(folder.resolve(String.valueOf(port)), CREATE, WRITE);
             var lock = tryLock(channel);
             if (lock == null) {

@@ -6,7 +6,9 @@ import io.moldau.ops.node.NodeProcess;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -52,6 +54,23 @@ class CommandsIT {
                 .as(line + ": " + result.out() + result.error())
                 .isZero();
         return result.out();
+    }
+
+    /// Without the finding about the disk of this machine, if that really is nearly full.
+    private List<String> findings(String line) throws Exception {
+        Launch result = launch("", (line + " --bootstrap-server " + node.bootstrap()).split(" ", -1));
+        assertThat(result.out()).as(result.error()).containsPattern("(?m)^(ok|note|warning|problem): ");
+        assertThat(result.status())
+                .as(result.out())
+                .isEqualTo(line.startsWith("doctor") && result.out().contains("problem:") ? 1 : 0);
+        var disk = Files.getFileStore(folder);
+        // More than the tenth at which the node warns, since other tests free space meanwhile.
+        boolean nearlyFull = disk.getUsableSpace() < disk.getTotalSpace() / 8;
+        return result.out()
+                .lines()
+                .filter(text -> text.matches("(ok|note|warning|problem): .*"))
+                .filter(text -> !(nearlyFull && text.matches("\\w+: Log directory .* is on a disk with .*")))
+                .toList();
     }
 
     private String refused(int status, String line) throws Exception {
@@ -100,11 +119,11 @@ class CommandsIT {
     @RunsIn({Part.VERIFY, Part.OPERATIONS})
     void theNodeAndItsFiles() throws Exception {
         assertThat(asked("brokers")).contains("online", node.bootstrap());
-        assertThat(asked("explain broker 1")).startsWith("ok: ");
+        assertThat(findings("explain broker 1")).allMatch(line -> line.startsWith("ok: "));
         assertThat(asked("configs show broker 1 --all")).contains("num.partitions");
         assertThat(asked("quorum status")).contains("leader 1");
         // The node may open as few files as the machine allows: a warning, but no problem.
-        assertThat(asked("doctor --node " + admin)).doesNotContain("problem:");
+        assertThat(findings("doctor --node " + admin)).noneMatch(line -> line.startsWith("problem:"));
 
         asked("produce kept", "one\ntwo\n");
         Launch log = launch(
