@@ -175,9 +175,9 @@ class FullDirectoryTest {
                         .all()
                         .get();
                 producer.send(new ProducerRecord<>("t", "before")).get();
-                storage.leave(2 << 20);
+                storage.leave(6 << 20);
                 var space = cluster.node(1).logDirs().spaces().getFirst();
-                Await.whileTrue(() -> !space.hasOnlyReserveLeft());
+                Await.whileTrue(() -> !space.isNearReserve());
 
                 producer.send(new ProducerRecord<>("t", "not on the full disk")).get();
 
@@ -210,10 +210,10 @@ class FullDirectoryTest {
                 producer.initTransactions();
                 producer.beginTransaction();
                 producer.send(new ProducerRecord<>("t", "open")).get();
-                storage.leave(2 << 20);
+                storage.leave(6 << 20);
                 for (int id = 1; id <= 3; id++) {
                     var space = cluster.node(id).logDirs().spaces().getFirst();
-                    Await.whileTrue(() -> !space.hasOnlyReserveLeft());
+                    Await.whileTrue(() -> !space.isNearReserve());
                 }
 
                 producer.commitTransaction();
@@ -227,6 +227,43 @@ class FullDirectoryTest {
                                 == TransactionState.COMPLETE_COMMIT);
             }
         }
+    }
+
+    @Test
+    void aRestartedFollowerCatchesUpOnOffsetsNearItsReserve() throws Exception {
+        var storage = new BreakableStorage();
+        try (var cluster = TestCluster.combined(data, 3).storage(1, storage)) {
+            for (int id = 1; id <= 3; id++) {
+                cluster.set(id, "offsets.topic.num.partitions", "1");
+                cluster.set(id, "offsets.topic.replication.factor", "3");
+                cluster.set(id, "moldau.storage.full.bytes", "1000000000");
+            }
+            cluster.start();
+            try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()))) {
+                admin.createTopics(List.of(new NewTopic("t", 1, (short) 3)))
+                        .all()
+                        .get();
+                var offsets = Map.of(new TopicPartition("t", 0), new OffsetAndMetadata(0));
+                admin.alterConsumerGroupOffsets("before", offsets).all().get();
+                Await.whileTrue(() -> !offsetsIsrHasNode1(cluster));
+                cluster.stop(1);
+                Await.whileTrue(() -> offsetsIsrHasNode1(cluster));
+                admin.alterConsumerGroupOffsets("meanwhile", offsets).all().get();
+                storage.leave(9 << 20);
+
+                cluster.begin(1).awaitReady(Duration.ofMinutes(2));
+
+                assertThat(cluster.node(1).logDirs().spaces().getFirst().isNearReserve())
+                        .isTrue();
+                Await.until("node 1 to rejoin the ISR", () -> offsetsIsrHasNode1(cluster));
+            }
+        }
+    }
+
+    private static boolean offsetsIsrHasNode1(TestCluster cluster) {
+        var offsets = new io.moldau.common.TopicPartition("__consumer_offsets", 0);
+        return cluster.node(3).metadata().image().topics().partition(offsets) instanceof PartitionRegistration known
+                && known.isr().contains(1);
     }
 
     private static KafkaProducer<String, String> producer(String servers, int deliveryMs) {

@@ -121,7 +121,9 @@ final class FollowerAppends {
             FollowerOutcome outcome;
             int size = records.sizeInBytes();
             try {
-                boolean paused = size > 0 && log.space().hasOnlyReserveLeft() && !mayUseReserve(records);
+                boolean paused = size > 0
+                        && log.space().isNearReserve()
+                        && !(isEssential(records.buffer()) && log.space().claimEssential(size));
                 outcome = carryOut(term, () -> {
                     this.leaderHighWatermark = leaderHighWatermark;
                     if (log.view().logEndOffset() == fetchOffset && size > 0 && !paused) {
@@ -164,15 +166,13 @@ final class FollowerAppends {
         }
     }
 
-    /// Inside the mailbox. Offset commits and transaction markers continue on a full disk, and wait for the ISR.
-    private boolean mayUseReserve(BufferRecords records) {
-        ByteBuffer batches = records.buffer();
-        return inSync
-                && (TopicNames.isInternal(partition.topicPartition().topic())
-                        || (batches.remaining() >= RecordBatch.HEADER_SIZE
-                                && new RecordBatch()
-                                        .wrapHeader(batches, batches.position())
-                                        .isControl()));
+    /// Offset commits and transaction markers continue on a full disk, and wait for the followers.
+    private boolean isEssential(ByteBuffer batches) {
+        return TopicNames.isInternal(partition.topicPartition().topic())
+                || (batches.remaining() >= RecordBatch.HEADER_SIZE
+                        && new RecordBatch()
+                                .wrapHeader(batches, batches.position())
+                                .isControl());
     }
 
     private boolean lacksEpochOf(FollowerTerm term) {

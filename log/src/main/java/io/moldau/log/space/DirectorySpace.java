@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,11 +59,12 @@ public final class DirectorySpace {
     private final Path path;
     private final SpaceReserve reserve;
     private final boolean holdsRecords;
+    private final AtomicLong essentialBytes = new AtomicLong();
 
     /// Written under this object's lock.
     private volatile State state = UNKNOWN;
 
-    private volatile boolean onlyReserveLeft;
+    private volatile boolean nearReserve;
     private volatile long timesFull;
     private volatile MarkSettings lastSettings = MarkSettings.DEFAULTS;
     private volatile int logCount;
@@ -141,10 +143,15 @@ public final class DirectorySpace {
         return state.level();
     }
 
-    /// Whether further writes would use the space of the reserve, or may do so because a start has not tested the disk
-    /// yet. Only essential ones should continue.
-    public boolean hasOnlyReserveLeft() {
-        return onlyReserveLeft;
+    /// Whether followers could reach the reserve before the next check of the disk, or a start has not tested the disk
+    /// yet. They may then write only what [#claimEssential] grants.
+    public boolean isNearReserve() {
+        return nearReserve;
+    }
+
+    /// Claims space for replicated commits, which leave half of the reserve to the metadata log and to restarts.
+    public boolean claimEssential(int bytes) {
+        return essentialBytes.getAndUpdate(left -> left >= bytes ? left - bytes : left) >= bytes;
     }
 
     /// How often the disk itself said that it is full.
@@ -232,7 +239,8 @@ public final class DirectorySpace {
         State now;
         synchronized (this) {
             ranOut = true;
-            onlyReserveLeft = true;
+            nearReserve = true;
+            essentialBytes.accumulateAndGet(marks(state.totalBytes()).reserveBytes() / 4, Math::min);
             timesFull++;
             if (state.level() != SpaceLevel.FULL) {
                 LOG.warn(
@@ -332,9 +340,9 @@ public final class DirectorySpace {
         SpaceLevel level =
                 nowMs < fullUntilMs ? SpaceLevel.FULL : marks.next(before.level(), Math.max(0, usable - lacking));
         boolean reserving = mayReserve.getAsBoolean();
-        boolean nearlyExhausted = level == SpaceLevel.FULL && usable - lacking < marks.replicationMarginBytes();
+        boolean withinMargin = level == SpaceLevel.FULL && usable - lacking < marks.replicationMarginBytes();
         // Before the reserve is released, or a follower would take it.
-        onlyReserveLeft |= nearlyExhausted;
+        nearReserve |= withinMargin;
         if (usable < marks.fullBytes() / 4 && reserve.hasMore()) {
             // Somebody else fills the disk. Better now than when the metadata log is told that there is no space.
             reserve.giveUpMost();
@@ -354,7 +362,11 @@ public final class DirectorySpace {
         State now = new State(level, usable, total, held > 0 && reserve.hasMore(), before.overBudget());
         state = now;
         boolean untested = !reserving && lacking > 0 && !now.reserveHeld();
-        onlyReserveLeft = nearlyExhausted || nowMs < fullUntilMs || untested;
+        // The reported free space may then hide a quota, so it can only lower the limit.
+        boolean inDoubt = untested || nowMs < fullUntilMs;
+        long essential = usable - Math.max(0, lacking - marks.reserveBytes() / 2);
+        essentialBytes.updateAndGet(left -> inDoubt ? Math.min(left, essential) : essential);
+        nearReserve = withinMargin || inDoubt;
         return now;
     }
 
@@ -367,7 +379,11 @@ public final class DirectorySpace {
             return bytes;
         } catch (IOException e) {
             // First, because the attempt has taken all free space, and a failed write of the metadata log is fatal.
-            reserve.giveUp();
+            try {
+                essentialBytes.set(reserve.heldBytes() - bytes / 2);
+            } finally {
+                reserve.giveUp();
+            }
             LOG.atLevel(reserveFailed || state.level() == SpaceLevel.FULL ? Level.DEBUG : Level.WARN)
                     .log("No space could be reserved path={} cause=\"{}\"", path, e.getMessage());
             reserveFailed = true;

@@ -228,10 +228,33 @@ class FullDiskRestartTest {
         assertThat(space.look(MARKS, 0).level()).isEqualTo(SpaceLevel.FULL);
         assertThat(space.look(MARKS, 100).level()).isEqualTo(SpaceLevel.FULL);
         assertThat(space.look(MARKS, 5_000).level()).isEqualTo(SpaceLevel.FULL);
-        assertThat(space.hasOnlyReserveLeft()).isTrue();
+        assertThat(space.isNearReserve()).isTrue();
         storage.quota(Long.MAX_VALUE);
         assertThat(space.look(MARKS, 10_000).level()).isEqualTo(SpaceLevel.AMPLE);
-        assertThat(space.hasOnlyReserveLeft()).isFalse();
+        assertThat(space.isNearReserve()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 7, 3", "true, 7, 3", "false, 2, 0", "true, 2, 0"})
+    void replicatedCommitsLeaveHalfOfTheReserve(boolean hiddenQuota, long freeMib, int grantedMib) {
+        var marks = new MarkSettings(200 << 20, 100 << 20, 8 << 20);
+        long free = freeMib << 20;
+        storage.capacity(1L << 30);
+        var space = fixture.log().space();
+        if (hiddenQuota) {
+            storage.quota(storage.totalBytes(DIRECTORY) - storage.usableBytes(DIRECTORY) + free);
+        } else {
+            leaveFree(free);
+        }
+
+        space.look(marks, 0);
+        space.look(marks, 100);
+
+        int claimedMib = 0;
+        while (space.claimEssential(1 << 20)) {
+            claimedMib++;
+        }
+        assertThat(claimedMib).isEqualTo(grantedMib);
     }
 
     @Test
@@ -243,11 +266,11 @@ class FullDiskRestartTest {
 
         assertThat(space.look(MARKS, 0).level()).isEqualTo(SpaceLevel.AMPLE);
         assertThat(storage.list(DIRECTORY)).noneMatch(DirectorySpace::isReserve);
-        assertThat(space.hasOnlyReserveLeft()).isTrue();
+        assertThat(space.isNearReserve()).isTrue();
 
         started.set(true);
         assertThat(space.look(MARKS, 1).reserveHeld()).isTrue();
-        assertThat(space.hasOnlyReserveLeft()).isFalse();
+        assertThat(space.isNearReserve()).isFalse();
     }
 
     @Test
