@@ -94,7 +94,8 @@ public final class SpaceWatch implements AutoCloseable {
     /// @return when the next one is due, in milliseconds
     long look() {
         MarkSettings now = settings.get();
-        long nowMs = time.milliseconds();
+        // Not the wall clock: a step back would keep a directory full for as long.
+        long nowMs = TimeUnit.NANOSECONDS.toMillis(time.nanoseconds());
         boolean anyShort = false;
         long leastRoom = Long.MAX_VALUE;
         Map<Path, SpaceLevel> levels = new HashMap<>();

@@ -36,6 +36,9 @@ public final class LogMaintenance {
     private final LogDirsConfig config;
     private final ProducerEviction producerEviction;
     private final RecoveryPoints recoveryPoints;
+    private long lastRoundMs;
+    /// The wall clock without its steps back, each of which would postpone retention and checkpoints for as long.
+    private long scheduleMs;
     private long nextSaveMs;
     private long nextOffsetCheckpointMs;
     private long nextRetentionMs;
@@ -50,6 +53,8 @@ public final class LogMaintenance {
         this.producerEviction = new ProducerEviction(producerMemory, dirs::logs);
         this.recoveryPoints = new RecoveryPoints(dirs::isOnline);
         this.config = config;
+        this.lastRoundMs = nowMs;
+        this.scheduleMs = nowMs;
         this.nextSaveMs = Durations.afterMs(nowMs, config.checkpointIntervalMs());
         this.nextOffsetCheckpointMs = Durations.afterMs(nowMs, config.recoveryPointCheckpointIntervalMs());
         this.nextRetentionMs = nowMs + Math.min(30_000, config.retentionCheckIntervalMs());
@@ -66,27 +71,29 @@ public final class LogMaintenance {
                 attempt(log::flush);
             }
         }
-        if (nowMs >= nextSaveMs) {
-            nextSaveMs = Durations.afterMs(nowMs, config.checkpointIntervalMs());
+        scheduleMs = Durations.afterMs(scheduleMs, Math.max(0, nowMs - lastRoundMs));
+        lastRoundMs = nowMs;
+        if (scheduleMs >= nextSaveMs) {
+            nextSaveMs = Durations.afterMs(scheduleMs, config.checkpointIntervalMs());
             attempt(dirs.trash()::retryDisplaced);
             attempt(dirs::saveChanged);
         }
-        if (nowMs >= nextOffsetCheckpointMs) {
-            nextOffsetCheckpointMs = Durations.afterMs(nowMs, config.recoveryPointCheckpointIntervalMs());
+        if (scheduleMs >= nextOffsetCheckpointMs) {
+            nextOffsetCheckpointMs = Durations.afterMs(scheduleMs, config.recoveryPointCheckpointIntervalMs());
             recoveryPoints.beginRound(dirs.logs());
             attempt(dirs::writeOffsetCheckpoints);
         }
-        if (nowMs >= nextRetentionMs || nowMs >= nextPressedRetentionMs && dirs.isShortOfSpace()) {
-            nextRetentionMs = Durations.afterMs(nowMs, config.retentionCheckIntervalMs());
-            nextPressedRetentionMs = nowMs + PRESSED_RETENTION_MS;
+        if (scheduleMs >= nextRetentionMs || scheduleMs >= nextPressedRetentionMs && dirs.isShortOfSpace()) {
+            nextRetentionMs = Durations.afterMs(scheduleMs, config.retentionCheckIntervalMs());
+            nextPressedRetentionMs = scheduleMs + PRESSED_RETENTION_MS;
             attempt(() -> dirs.runRetention(nowMs));
             if (dirs.watchedLogs().stream().anyMatch(log -> log.hasDoomedFiles(Long.MIN_VALUE))) {
                 // Before the files go: with digests that still count their aborts, a start would read the whole log.
                 attempt(dirs::saveChanged);
             }
         }
-        if (nowMs >= nextProducerExpiryMs) {
-            nextProducerExpiryMs = Durations.afterMs(nowMs, config.producerIdCheckIntervalMs());
+        if (scheduleMs >= nextProducerExpiryMs) {
+            nextProducerExpiryMs = Durations.afterMs(scheduleMs, config.producerIdCheckIntervalMs());
             dirs.logs().forEach(log -> log.expireProducers(nowMs));
         }
         advanceRecoveryPoints();
