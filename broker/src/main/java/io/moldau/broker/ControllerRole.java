@@ -46,6 +46,8 @@ import io.moldau.metadata.quorum.transport.RaftMessage;
 import io.moldau.metadata.quorum.transport.RaftRequests;
 import io.moldau.metadata.record.MetadataRecords;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -112,9 +114,13 @@ final class ControllerRole implements AutoCloseable {
 
     /// Precedes the start of the quorum. The locks are held until [#close].
     void lock(DataDirectories opened) throws IOException {
+        Path directory = config.metadataLogDir().resolve(METADATA_DIRECTORY);
+        if (Files.isDirectory(config.metadataLogDir()) && !Files.exists(directory.resolve(".lock"))) {
+            // Earlier releases have no such file, and a full XFS volume refuses to create even an empty one.
+            DirectorySpace.makeRoomToStart(services.storage(), config.metadataLogDir(), config.logDirs());
+        }
         locks.acquire(
-                config.metadataLogDir().resolve(METADATA_DIRECTORY),
-                config.isBroker() ? List.of() : opened.directoryIds().keySet());
+                directory, config.isBroker() ? List.of() : opened.directoryIds().keySet());
     }
 
     /// Completes if this controller is to found a cluster, with the id that another founder already has.

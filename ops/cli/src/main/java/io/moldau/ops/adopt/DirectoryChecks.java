@@ -56,7 +56,7 @@ final class DirectoryChecks {
     }
 
     static void checkStopped(Path directory, Findings findings) throws IOException {
-        if (isLocked(directory.resolve(".lock"))) {
+        if (isLocked(directory.resolve(".lock")) || isLocked(directory.resolve("__cluster_metadata/.lock"))) {
             findings.block("running", directory + " is in use by a running node.", "Stop the node first.");
         }
     }

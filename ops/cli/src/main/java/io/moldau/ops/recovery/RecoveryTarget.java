@@ -38,6 +38,7 @@ public final class RecoveryTarget implements Closeable {
     private void lock() throws IOException {
         var files = new ArrayList<>(directory.lockFiles());
         files.add(data.resolve(".lock"));
+        files.add(data.resolve("__cluster_metadata/.lock"));
         for (Path file : files) {
             try {
                 if (Files.exists(file)) {

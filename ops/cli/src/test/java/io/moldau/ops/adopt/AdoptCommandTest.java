@@ -135,6 +135,15 @@ class AdoptCommandTest {
     }
 
     @Test
+    void aControllerThatHoldsOnlyItsQuorumLockCountsAsRunning() throws IOException {
+        adopt();
+        Path quorum = Files.createDirectories(kafka.data.resolve("__cluster_metadata"));
+        try (var _ = storage.lock(quorum.resolve(".lock"))) {
+            assertThat(adopt("--undo").toString()).contains("is in use by a running node");
+        }
+    }
+
+    @Test
     void allProblemsAreNamedAtOnceAndNothingIsAdopted() throws IOException {
         kafka.configureOrders("remote.storage.enable", "true");
         kafka.configureOrders("vendor.validation", "true");
