@@ -25,12 +25,12 @@ class PlantedBugsTest {
 
     /// Seeds that found a bug lately are tried first, then the others of their family.
     private static final Map<PlantedBug, Long> QUICK = Map.ofEntries(
-            Map.entry(PlantedBug.BACKUP_COMPLETE_NOT_HELD, Backups.FIRST_SEED + 2),
+            Map.entry(PlantedBug.BACKUP_COMPLETE_NOT_HELD, Backups.FIRST_SEED + 19),
             Map.entry(PlantedBug.BACKUP_DATA_BEFORE_OFFSETS, Backups.FIRST_SEED + 65),
             Map.entry(PlantedBug.NO_FSYNC, 40L),
             Map.entry(PlantedBug.DELAYED_RECORDS_FORGOTTEN, WorkQueues.FIRST_SEED + 1),
             Map.entry(PlantedBug.DUE_RECORD_PASSED_IN_RESCAN, WorkQueues.FIRST_SEED + 156),
-            Map.entry(PlantedBug.TIER_COMMIT_UNFENCED, Tiering.FIRST_SEED + 15),
+            Map.entry(PlantedBug.TIER_COMMIT_UNFENCED, Tiering.FIRST_SEED + 33),
             Map.entry(PlantedBug.LOCAL_DELETION_BEFORE_COMMIT, Tiering.FIRST_SEED),
             Map.entry(PlantedBug.FORGET_PARTITION_EPOCH, Ambush.LATE_SHRINK + 2),
             Map.entry(PlantedBug.SKIP_BROKER_EPOCH, Ambush.LATE_EXPANSION),
@@ -39,13 +39,13 @@ class PlantedBugsTest {
             Map.entry(PlantedBug.COORDINATOR_SERVES_UNLOADED, 2L),
             Map.entry(PlantedBug.GENERATION_REUSED, 7L),
             Map.entry(PlantedBug.COMMIT_OF_OLD_GENERATION, 7L),
-            Map.entry(PlantedBug.LATE_END_TXN, 24L),
+            Map.entry(PlantedBug.LATE_END_TXN, 43L),
             Map.entry(PlantedBug.MARKER_LOST_ON_MOVE, 41L),
             Map.entry(PlantedBug.LAST_STABLE_OFFSET_OFF_BY_ONE, 1L),
             Map.entry(PlantedBug.FENCING_SKIPPED, 2L),
             Map.entry(PlantedBug.SHARE_STATE_NOT_WRITTEN, 1L),
             Map.entry(PlantedBug.COMPACTION_TAKES_NEWEST, 12L),
-            Map.entry(PlantedBug.MARKER_LOST_BY_COMPACTION, 105L),
+            Map.entry(PlantedBug.MARKER_LOST_BY_COMPACTION, 150L),
             Map.entry(PlantedBug.EMPTY_LAST_LEADER_ELECTED, Operator.FIRST_SEED + 9),
             Map.entry(PlantedBug.UNKNOWN_LOGS_DELETED, Operator.FIRST_SEED + 4),
             Map.entry(PlantedBug.RETENTION_BEFORE_SETTINGS, Operator.FIRST_SEED + 35));
