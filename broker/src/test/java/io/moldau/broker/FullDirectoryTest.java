@@ -16,12 +16,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConsumerGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -82,6 +84,15 @@ class FullDirectoryTest {
                         .all()
                         .get();
                 assertThat(waiting.isDone()).isFalse();
+
+                storage.leave(100_000);
+                Await.whileTrue(() -> node.logDirs().spaces().getFirst().refusalOfEssential(1) == null);
+                var brief = new AlterConsumerGroupOffsetsOptions().timeoutMs(1_000);
+                assertThatThrownBy(() -> admin.alterConsumerGroupOffsets(
+                                        "g", Map.of(partition, new OffsetAndMetadata(0)), brief)
+                                .all()
+                                .get())
+                        .hasCauseInstanceOf(TimeoutException.class);
 
                 storage.leave(50_000_000);
                 assertThat(waiting.get(10, TimeUnit.SECONDS).offset()).isEqualTo(1);

@@ -206,11 +206,11 @@ final class LeaderAppends {
                     partition.topicPartition() + " has " + state.isr().size()
                             + " in-sync replicas, min.insync.replicas requires " + state.neededInSync());
         }
-        if (terms.origin().isClient()) {
-            String noSpace = log.space().refusal(partition.topicPartition().topic());
-            if (noSpace != null) {
-                return rejected(Errors.KAFKA_STORAGE_ERROR, noSpace);
-            }
+        String noSpace = terms.origin().isClient()
+                ? log.space().refusal(partition.topicPartition().topic())
+                : log.space().refusalOfEssential(batches.remaining());
+        if (noSpace != null) {
+            return rejected(Errors.KAFKA_STORAGE_ERROR, noSpace);
         }
         AppendOutcome outcome;
         try {

@@ -144,12 +144,12 @@ public final class DirectorySpace {
     }
 
     /// Whether followers could reach the reserve before the next check of the disk, or a start has not tested the disk
-    /// yet. They may then write only what [#claimEssential] grants.
+    /// yet. Followers and coordinators may then write only what [#claimEssential] grants.
     public boolean isNearReserve() {
         return nearReserve;
     }
 
-    /// Claims space for replicated commits, which leave half of the reserve to the metadata log and to restarts.
+    /// Claims space for commits and transaction markers, which may use most of the released reserve.
     public boolean claimEssential(int bytes) {
         return essentialBytes.getAndUpdate(left -> left >= bytes ? left - bytes : left) >= bytes;
     }
@@ -167,6 +167,14 @@ public final class DirectorySpace {
             case SHORT -> now.overBudget().contains(topic) ? overBudget(topic, now) : null;
             case FULL -> full(now);
         };
+    }
+
+    /// Why a coordinator's records are rejected; null if their space is claimed.
+    public @Nullable String refusalOfEssential(int bytes) {
+        return !nearReserve || claimEssential(bytes)
+                ? null
+                : "Log directory '" + path + "' has only the space for its metadata and restarts left: it rejects"
+                        + " offset commits and transaction markers. Delete topics or free disk space.";
     }
 
     private String overBudget(String topic, State now) {
@@ -347,8 +355,8 @@ public final class DirectorySpace {
             // Somebody else fills the disk. Better now than when the metadata log is told that there is no space.
             reserve.giveUpMost();
             held = reserve.heldBytes();
-        } else if (level == SpaceLevel.AMPLE && held != marks.reserveBytes() && reserving) {
-            held = hold(marks.reserveBytes(), lacking > 0 ? marks.shortBytes() / 2 : 0);
+        } else if (level != SpaceLevel.FULL && held != marks.reserveBytes() && reserving) {
+            held = hold(marks, lacking > 0 ? Math.clamp(usable - lacking, 0, marks.shortBytes()) / 2 : 0);
             if (ranOut || (held == 0 && before.level() == SpaceLevel.FULL)) {
                 // The disk says that there is room and takes nothing: a quota, or no more inodes.
                 ranOut = false;
@@ -364,7 +372,8 @@ public final class DirectorySpace {
         boolean untested = !reserving && lacking > 0 && !now.reserveHeld();
         // The reported free space may then hide a quota, so it can only lower the limit.
         boolean inDoubt = untested || nowMs < fullUntilMs;
-        long essential = usable - Math.max(0, lacking - marks.reserveBytes() / 2);
+        long releasable = now.reserveHeld() ? held - held / 4 : 0;
+        long essential = Math.min(usable, Long.MAX_VALUE - releasable) + releasable - marks.commitMarginBytes();
         essentialBytes.updateAndGet(left -> inDoubt ? Math.min(left, essential) : essential);
         nearReserve = withinMargin || inDoubt;
         return now;
@@ -372,7 +381,8 @@ public final class DirectorySpace {
 
     /// @param freeBytes what the disk says is free beside it, at least. Under a quota that may be wrong, and the
     ///     reserve must not take the space of the controller's next election.
-    private long hold(long bytes, long freeBytes) throws IOException {
+    private long hold(SpaceMarks marks, long freeBytes) throws IOException {
+        long bytes = marks.reserveBytes();
         try {
             reserve.hold(bytes, Math.min(freeBytes, CONTROLLER_START_BYTES));
             reserveFailed = false;
@@ -380,7 +390,7 @@ public final class DirectorySpace {
         } catch (IOException e) {
             // First, because the attempt has taken all free space, and a failed write of the metadata log is fatal.
             try {
-                essentialBytes.set(reserve.heldBytes() - bytes / 2);
+                essentialBytes.set(reserve.heldBytes() - marks.commitMarginBytes());
             } finally {
                 reserve.giveUp();
             }

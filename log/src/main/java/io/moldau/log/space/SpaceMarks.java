@@ -49,6 +49,12 @@ public record SpaceMarks(long shortBytes, long fullBytes, long reserveBytes) {
         return Math.min(fullBytes, MOST_FULL) / 4;
     }
 
+    /// What commits leave free for the metadata log and restarts. Less than the reserve's last part, so that groups
+    /// still work after a start has released that.
+    long commitMarginBytes() {
+        return reserveBytes / 16 * 3;
+    }
+
     /// The reserve's last part, and the stop's share beside it. Bounded, because the stop writes it to find out.
     long wantedAtStop() {
         return reserveBytes / 4 + Math.min(reserveBytes / 4, MOST_RESERVE);

@@ -235,26 +235,19 @@ class FullDiskRestartTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"false, 7, 3", "true, 7, 3", "false, 2, 0", "true, 2, 0"})
-    void replicatedCommitsLeaveHalfOfTheReserve(boolean hiddenQuota, long freeMib, int grantedMib) {
+    @CsvSource({"7, 7, 11", "2, 2, 1", "1, 1, 0", "1000, 7, 11", "1000, 2, 1", "180, 7, 11"})
+    void commitsLeaveSpaceForTheMetadataLog(long reportedMib, long quotaMib, int grantedHalfMib) {
         var marks = new MarkSettings(200 << 20, 100 << 20, 8 << 20);
-        long free = freeMib << 20;
         storage.capacity(1L << 30);
         var space = fixture.log().space();
-        if (hiddenQuota) {
-            storage.quota(storage.totalBytes(DIRECTORY) - storage.usableBytes(DIRECTORY) + free);
-        } else {
-            leaveFree(free);
-        }
+        leaveFree(reportedMib << 20);
+        storage.quota(storage.totalBytes(DIRECTORY) - storage.usableBytes(DIRECTORY) + (quotaMib << 20));
 
         space.look(marks, 0);
         space.look(marks, 100);
 
-        int claimedMib = 0;
-        while (space.claimEssential(1 << 20)) {
-            claimedMib++;
-        }
-        assertThat(claimedMib).isEqualTo(grantedMib);
+        assertThat(IntStream.range(0, 20).filter(_ -> space.refusalOfEssential(1 << 19) == null))
+                .hasSize(grantedHalfMib);
     }
 
     @Test

@@ -56,8 +56,7 @@ public final class SpaceWatches {
     }
 
     /// Ends the condition of [#reserveOnlyIf] and writes the reserves. Clients must wait for that: under a quota that
-    /// the
-    /// free space does not show, they would use up the space that the start has released.
+    /// the free space does not show, they would use up the space that the start has released.
     ///
     /// @return done when each directory has its reserve or rejects produce requests, or when a disk is too slow
     public CompletableFuture<Void> reserveNow() {
