@@ -248,7 +248,10 @@ public final class DirectorySpace {
         synchronized (this) {
             ranOut = true;
             nearReserve = true;
-            essentialBytes.accumulateAndGet(marks(state.totalBytes()).reserveBytes() / 4, Math::min);
+            long reserved = marks(state.totalBytes()).reserveBytes();
+            if (reserved > 0) {
+                essentialBytes.accumulateAndGet(reserved / 4, Math::min);
+            }
             timesFull++;
             if (state.level() != SpaceLevel.FULL) {
                 LOG.warn(
@@ -390,7 +393,9 @@ public final class DirectorySpace {
         } catch (IOException e) {
             // First, because the attempt has taken all free space, and a failed write of the metadata log is fatal.
             try {
-                essentialBytes.set(reserve.heldBytes() - marks.commitMarginBytes());
+                long written = reserve.heldBytes();
+                // Without inodes no file can be created, but existing ones still grow.
+                essentialBytes.set(written == 0 ? bytes / 4 : written - marks.commitMarginBytes());
             } finally {
                 reserve.giveUp();
             }

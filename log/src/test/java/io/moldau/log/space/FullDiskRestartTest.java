@@ -250,6 +250,20 @@ class FullDiskRestartTest {
                 .hasSize(grantedHalfMib);
     }
 
+    /// With no reserve to protect, as when the inodes are used up, only the disk itself rejects a commit.
+    @ParameterizedTest
+    @ValueSource(longs = {0, 80_000})
+    void commitsAreTriedIfNoReserveCanBeWritten(long reserveBytes) {
+        storage.capacity(1L << 30);
+        var space = fixture.log().space();
+        storage.quota(0);
+        space.look(new MarkSettings(200_000, 100_000, reserveBytes), 0);
+
+        space.ranOut(new IOException("No space left on device"));
+
+        assertThat(space.refusalOfEssential(1_000)).isNull();
+    }
+
     @Test
     void theReserveIsWrittenOnlyAfterTheControllerHasStarted() {
         storage.capacity(1L << 30);
