@@ -55,7 +55,7 @@ public final class Explanation {
                 ? null
                 : Finding.problem(
                                 asked
-                                        + " rejects produce requests: its leader is out of disk space. Reads and all other requests"
+                                        + " rejects produce requests: its leader is out of disk space. Reads and deletions"
                                         + " still work.",
                                 partition.isr().size() < 2
                                         ? ""
@@ -76,7 +76,8 @@ public final class Explanation {
         return Finding.problem(
                 "Log directory " + dir.path() + " of broker " + broker + " is full, with "
                         + Words.bytes(dir.usableBytes()) + " of " + Words.bytes(dir.totalBytes())
-                        + " left: its partitions reject produce requests, and serve all others.",
+                        + " left: its partitions reject produce requests. When no space is left, replication,"
+                        + " offset commits and transactions stop too.",
                 "Delete records or topics, lower retention.ms or retention.bytes, add disk space, or move"
                         + " replicas; writes resume automatically.");
     }
