@@ -65,6 +65,7 @@ public final class DirectorySpace {
     private volatile State state = UNKNOWN;
 
     private volatile boolean nearReserve;
+    private volatile boolean untested;
     private volatile long timesFull;
     private volatile MarkSettings lastSettings = MarkSettings.DEFAULTS;
     private volatile int logCount;
@@ -146,7 +147,7 @@ public final class DirectorySpace {
     /// Whether followers could reach the reserve before the next check of the disk, or a start has not tested the disk
     /// yet. Followers and coordinators may then write only what [#claimEssential] grants.
     public boolean isNearReserve() {
-        return nearReserve;
+        return nearReserve || untested;
     }
 
     /// Claims space for commits and transaction markers, which may use most of the released reserve.
@@ -171,7 +172,7 @@ public final class DirectorySpace {
 
     /// Why a coordinator's records are rejected; null if their space is claimed.
     public @Nullable String refusalOfEssential(int bytes) {
-        return !nearReserve || claimEssential(bytes)
+        return !isNearReserve() || claimEssential(bytes)
                 ? null
                 : "Log directory '" + path + "' has only the space for its metadata and restarts left: it rejects"
                         + " offset commits and transaction markers. Delete topics or free disk space.";
@@ -313,6 +314,11 @@ public final class DirectorySpace {
         mayReserve = controllerHasStarted;
     }
 
+    /// Lets followers and coordinators write although the reserve is still being written.
+    public void stopWaitingForReserve() {
+        untested = false;
+    }
+
     /// The number of logs in the directory, on which the space for a start depends.
     public void noteLogCount(int count) {
         logCount = count;
@@ -341,16 +347,22 @@ public final class DirectorySpace {
     }
 
     private synchronized State decide(SpaceMarks marks, long usable, long total, long nowMs) throws IOException {
-        if (ranOut) {
-            ranOut = false;
+        // Further failures do not extend the wait: only the check at its end renews the limit for commits.
+        if (ranOut && fullUntilMs == Long.MIN_VALUE) {
             fullUntilMs = nowMs + FULL_MS;
+        } else if (nowMs >= fullUntilMs) {
+            fullUntilMs = Long.MIN_VALUE;
         }
+        ranOut = false;
         State before = state;
         long held = reserve.heldBytes();
         long lacking = Math.max(0, marks.reserveBytes() - held);
         SpaceLevel level =
                 nowMs < fullUntilMs ? SpaceLevel.FULL : marks.next(before.level(), Math.max(0, usable - lacking));
         boolean reserving = mayReserve.getAsBoolean();
+        // A failed attempt releases the last part too, and with a full mark of 0 a short disk can have no space at all.
+        boolean fits =
+                level == SpaceLevel.AMPLE || (level == SpaceLevel.SHORT && usable - lacking >= CONTROLLER_START_BYTES);
         boolean withinMargin = level == SpaceLevel.FULL && usable - lacking < marks.replicationMarginBytes();
         // Before the reserve is released, or a follower would take it.
         nearReserve |= withinMargin;
@@ -358,7 +370,7 @@ public final class DirectorySpace {
             // Somebody else fills the disk. Better now than when the metadata log is told that there is no space.
             reserve.giveUpMost();
             held = reserve.heldBytes();
-        } else if (level != SpaceLevel.FULL && held != marks.reserveBytes() && reserving) {
+        } else if (fits && held != marks.reserveBytes() && reserving) {
             held = hold(marks, lacking > 0 ? Math.clamp(usable - lacking, 0, marks.shortBytes()) / 2 : 0);
             if (ranOut || (held == 0 && before.level() == SpaceLevel.FULL)) {
                 // The disk says that there is room and takes nothing: a quota, or no more inodes.
@@ -372,13 +384,14 @@ public final class DirectorySpace {
         }
         State now = new State(level, usable, total, held > 0 && reserve.hasMore(), before.overBudget());
         state = now;
-        boolean untested = !reserving && lacking > 0 && !now.reserveHeld();
+        boolean waitsForTest = !reserving && lacking > 0 && !now.reserveHeld();
         // The reported free space may then hide a quota, so it can only lower the limit.
-        boolean inDoubt = untested || nowMs < fullUntilMs;
+        boolean inDoubt = waitsForTest || nowMs < fullUntilMs;
         long releasable = now.reserveHeld() ? held - held / 4 : 0;
         long essential = Math.min(usable, Long.MAX_VALUE - releasable) + releasable - marks.commitMarginBytes();
         essentialBytes.updateAndGet(left -> inDoubt ? Math.min(left, essential) : essential);
-        nearReserve = withinMargin || inDoubt;
+        nearReserve = withinMargin || nowMs < fullUntilMs;
+        untested = waitsForTest;
         return now;
     }
 

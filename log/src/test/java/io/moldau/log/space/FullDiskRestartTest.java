@@ -265,6 +265,37 @@ class FullDiskRestartTest {
     }
 
     @Test
+    void theLimitForCommitsIsRenewedWhileAnotherWriteKeepsFailing() {
+        storage.capacity(1L << 30);
+        var space = fixture.log().space();
+        storage.quota(0);
+        int granted = 0;
+
+        for (int nowMs = 0; nowMs <= 3_000; nowMs += 100) {
+            space.ranOut(new IOException("No space left on device"));
+            space.look(MARKS, nowMs);
+            granted += space.claimEssential(15_000) ? 1 : 0;
+        }
+
+        assertThat(granted).isEqualTo(3);
+    }
+
+    @Test
+    void theLastReserveStaysOnAFullDiskWithAFullMarkOfZero() {
+        var marks = new MarkSettings(200_000, 0, 80_000);
+        storage.capacity(1L << 30);
+        var space = fixture.log().space();
+        space.look(marks, 0);
+        space.ranOut(new IOException("No space left on device"));
+        leaveFree(0);
+
+        space.look(marks, 1);
+        space.look(marks, 5_000);
+
+        assertThat(storage.list(DIRECTORY)).contains(SpaceReserve.LAST_FILE_NAME);
+    }
+
+    @Test
     void theReserveIsWrittenOnlyAfterTheControllerHasStarted() {
         storage.capacity(1L << 30);
         var space = fixture.log().space();
@@ -274,6 +305,10 @@ class FullDiskRestartTest {
         assertThat(space.look(MARKS, 0).level()).isEqualTo(SpaceLevel.AMPLE);
         assertThat(storage.list(DIRECTORY)).noneMatch(DirectorySpace::isReserve);
         assertThat(space.isNearReserve()).isTrue();
+
+        space.stopWaitingForReserve();
+        assertThat(space.isNearReserve()).isFalse();
+        space.look(MARKS, 0);
 
         started.set(true);
         assertThat(space.look(MARKS, 1).reserveHeld()).isTrue();

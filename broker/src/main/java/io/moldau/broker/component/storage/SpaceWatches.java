@@ -63,7 +63,8 @@ public final class SpaceWatches {
         spaces.forEach(space -> space.reserveOnlyIf(() -> true));
         return CompletableFuture.allOf(
                         watches.stream().map(SpaceWatch::checkNow).toArray(CompletableFuture[]::new))
-                .completeOnTimeout(null, RESERVE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+                .completeOnTimeout(null, RESERVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .thenRun(() -> spaces.forEach(DirectorySpace::stopWaitingForReserve));
     }
 
     public List<DirectorySpace> all() {
