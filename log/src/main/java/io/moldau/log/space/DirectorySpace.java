@@ -388,7 +388,8 @@ public final class DirectorySpace {
         // The reported free space may then hide a quota, so it can only lower the limit.
         boolean inDoubt = waitsForTest || nowMs < fullUntilMs;
         long releasable = now.reserveHeld() ? held - held / 4 : 0;
-        long essential = Math.min(usable, Long.MAX_VALUE - releasable) + releasable - marks.commitMarginBytes();
+        long margin = held > 0 ? marks.commitMarginBytes() : marks.commitMarginAfterStartBytes();
+        long essential = Math.min(usable, Long.MAX_VALUE - releasable) + releasable - margin;
         essentialBytes.updateAndGet(left -> inDoubt ? Math.min(left, essential) : essential);
         nearReserve = withinMargin || nowMs < fullUntilMs;
         untested = waitsForTest;

@@ -49,10 +49,14 @@ public record SpaceMarks(long shortBytes, long fullBytes, long reserveBytes) {
         return Math.min(fullBytes, MOST_FULL) / 4;
     }
 
-    /// What commits leave free for the metadata log and restarts. Less than the reserve's last part, so that groups
-    /// still work after a start has released that.
+    /// What commits leave free for the metadata log and restarts.
     long commitMarginBytes() {
         return reserveBytes / 16 * 3;
+    }
+
+    /// The same after a start has released the reserve's last part, of which the metadata log has preallocated 1 MiB.
+    long commitMarginAfterStartBytes() {
+        return Math.max(commitMarginBytes() - MIB, reserveBytes / 16);
     }
 
     /// The reserve's last part, and the stop's share beside it. Bounded, because the stop writes it to find out.

@@ -235,7 +235,7 @@ class FullDiskRestartTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"7, 7, 11", "2, 2, 1", "1, 1, 0", "1000, 7, 11", "1000, 2, 1", "180, 7, 11"})
+    @CsvSource({"7, 7, 13", "1, 1, 1", "0, 0, 0", "1000, 7, 11", "1000, 2, 1", "180, 7, 11"})
     void commitsLeaveSpaceForTheMetadataLog(long reportedMib, long quotaMib, int grantedHalfMib) {
         var marks = new MarkSettings(200 << 20, 100 << 20, 8 << 20);
         storage.capacity(1L << 30);
