@@ -286,8 +286,9 @@ class TlsServerTest {
             PeerClient peer = new NettyPeers(loops, Runnable::run, "test", PeerLimits.DEFAULTS, tls)
                     .connect("localhost", address.getPort(), "test");
             closings.add(peer);
+            // The JVM's cipher takes seconds of processor time for this without the optimising compiler.
             try (PeerResponse response =
-                    peer.send(FETCH_VERSION, new FetchRequestData(), 30_000).join()) {
+                    peer.send(FETCH_VERSION, new FetchRequestData(), 240_000).join()) {
                 var partitions = response.as(FetchResponseData.class)
                         .responses()
                         .getFirst()

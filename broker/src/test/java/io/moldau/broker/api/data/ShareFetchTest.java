@@ -489,19 +489,21 @@ class ShareFetchTest {
     void whatAGroupGivesUpIsKept() {
         node.letters.isWanted = true;
         node.shareSettings.deliveryCountLimit = 2;
-        node.shareSettings.recordLockDurationMs = 300;
         produce(3);
         assertThat(fetch("a", 0)).containsExactly("0-2 x1");
         assertThat(acknowledge("a", 1, 1, 1, 3)).isEqualTo(Errors.NONE);
         assertThat(node.letters.kept()).containsExactly(new DeadRecords(1, 1, 1, true));
         assertThat(acknowledge("a", 2, 2, 2, 1)).isEqualTo(Errors.NONE);
-        assertThat(fetch("a", 3)).containsExactly("0-0 x2");
+        assertThat(acknowledge("a", 3, 0, 0, 2)).isEqualTo(Errors.NONE);
+        // Only now, or the first lock could expire before those acknowledgements.
+        node.shareSettings.recordLockDurationMs = 300;
+        assertThat(fetch("a", 4)).containsExactly("0-0 x2");
         produce(1);
         // until its last lock has run out
         Await.whileTrue(() -> node.shareState.startOffset("g", topicId) < 3);
         assertThat(node.letters.kept())
                 .containsExactly(new DeadRecords(1, 1, 1, true), new DeadRecords(0, 0, 2, false));
-        assertThat(fetch("a", 4)).containsExactly("3-3 x1");
+        assertThat(fetch("a", 5)).containsExactly("3-3 x1");
     }
 
     @Test

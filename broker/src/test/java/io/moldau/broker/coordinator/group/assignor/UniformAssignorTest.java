@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.common.Uuid;
 import io.moldau.testing.Seeds;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -13,12 +15,24 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 class UniformAssignorTest {
 
     private final UniformAssignor uniform = new UniformAssignor();
+    private final long startCpuNanos = cpuNanos();
+
+    /// Finds an assignment that does not scale. Elapsed time would depend on the machine's load.
+    @AfterEach
+    void limitProcessorTime() {
+        assertThat(Duration.ofNanos(cpuNanos() - startCpuNanos)).isLessThan(Duration.ofSeconds(20));
+    }
+
+    private static long cpuNanos() {
+        return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+    }
+
     private final org.apache.kafka.coordinator.group.assignor.UniformAssignor reference =
             new org.apache.kafka.coordinator.group.assignor.UniformAssignor();
 
@@ -126,9 +140,7 @@ class UniformAssignorTest {
         }
     }
 
-    /// Generous for a busy machine; what it takes on a quiet one is a fraction of it.
     @Test
-    @Timeout(20)
     void aThousandMembersAndTenThousandPartitions() {
         for (boolean alike : new boolean[] {true, false}) {
             var random = new SplittableRandom(7);
@@ -153,7 +165,6 @@ class UniformAssignorTest {
 
     /// Members in a row, each sharing one topic with the next; all partitions are in the first one's topics.
     @Test
-    @Timeout(20)
     void whereOnlyLongChainsOfExchangesHelp() {
         var it = new AssignorCase(List.of());
         it.topic(9_000);
@@ -171,7 +182,6 @@ class UniformAssignorTest {
     }
 
     @Test
-    @Timeout(20)
     void aThousandJoinOne() {
         var it = new AssignorCase(List.of());
         for (int topic = 0; topic < 100; topic++) {
