@@ -296,6 +296,11 @@ public final class LeaderState {
                 || !eligibility.isEligible(brokerId, position.brokerEpoch())) {
             return null;
         }
+        // Below min.insync.replicas the high watermark stands still, so a paused follower would join and leave forever.
+        boolean full = eligibility.lagLimitNanos(brokerId, Long.MAX_VALUE) < Long.MAX_VALUE;
+        if (full && position.logEndOffset() < logEndOffset && !joining.contains(brokerId)) {
+            return null;
+        }
         var wanted = new TreeSet<>(isr);
         wanted.add(brokerId);
         return propose(wanted);

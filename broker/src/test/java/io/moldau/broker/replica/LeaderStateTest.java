@@ -44,6 +44,29 @@ class LeaderStateTest {
     }
 
     @Test
+    void aFollowerWithAFullDiskRejoinsOnlyWhenItHasCaughtUp() {
+        var full = new LeaderState.Eligibility() {
+            @Override
+            public boolean isEligible(int brokerId, long brokerEpoch) {
+                return true;
+            }
+
+            @Override
+            public long lagLimitNanos(int brokerId, long maxLagNanos) {
+                return 2;
+            }
+        };
+        var state = leader(List.of(1, 2), List.of(1), 2, 10, 10);
+        state.onLocalAppend(11, 0);
+
+        state.onFollowerFetch(2, 10, 0, 102, 5, LAG, full);
+        assertThat(state.proposeExpansion(2, full)).isNull();
+
+        state.onFollowerFetch(2, 11, 0, 102, 6, LAG, full);
+        assertThat(ids(state.proposeExpansion(2, full))).containsExactly(1, 2);
+    }
+
+    @Test
     void aloneInTheIsrEverythingIsCommitted() {
         var state = leader(List.of(1), List.of(1), 10, 4);
         assertThat(state.highWatermark()).isEqualTo(10);
