@@ -171,7 +171,7 @@ public final class MoldauKeys {
                     "moldau.storage.full.bytes", ConfigType.longAtLeast(-1L))
             .defaultTo(-1L)
             .describedAs("Free disk space below which a log directory counts as full: produce requests get the"
-                    + " retriable KAFKA_STORAGE_ERROR, and everything else continues. -1 is a twentieth of"
+                    + " retriable KAFKA_STORAGE_ERROR, and other writes stop later. -1 is a twentieth of"
                     + " the disk, at most 1 GiB; 0 rejects only writes that fail.");
 
     public static final ConfigKey<Long> STORAGE_RESERVE_BYTES = ConfigKey.of(
