@@ -299,7 +299,7 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
             MetadataImage adopted = quorum.adoptedImage();
             records.addAll(adopted == null ? founding : Bootstrap.adopting(founding, adopted, image.openTransaction()));
         }
-        records.add(MetadataHistory.activation(Uuid.random(parts.random()), image.offset()));
+        records.add(MetadataHistory.activationAfter(image, parts.random()));
         return records;
     }
 

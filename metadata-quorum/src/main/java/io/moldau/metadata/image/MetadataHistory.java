@@ -7,6 +7,7 @@ import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.NoOpRecord;
 import io.moldau.metadata.record.RecoveryRecord;
 import java.util.List;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PVector;
 import org.pcollections.TreePVector;
@@ -40,7 +41,14 @@ public record MetadataHistory(
     /// @param previousOffset of the last batch before this activation
     public record Activation(Uuid id, long previousOffset) {}
 
-    /// The record that a controller writes when it becomes active.
+    /// The record that a controller with this image writes when it becomes active.
+    public static MetadataRecord activationAfter(MetadataImage image, RandomGenerator random) {
+        // The records that found a cluster come first, and can take several batches.
+        long previousTimestampMs = image.isEmpty() ? -1 : image.provenance().timestampMs();
+        return activation(ActivationIds.after(previousTimestampMs, random), image.offset());
+    }
+
+    /// The record of one activation.
     public static MetadataRecord activation(Uuid id, long previousOffset) {
         return new MetadataHistory(TreePVector.singleton(new Activation(id, previousOffset)), TreePVector.empty())
                 .toRecord();

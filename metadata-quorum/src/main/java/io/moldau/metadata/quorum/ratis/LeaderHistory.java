@@ -1,6 +1,7 @@
 package io.moldau.metadata.quorum.ratis;
 
 import io.moldau.common.Uuid;
+import io.moldau.metadata.image.ActivationIds;
 import io.moldau.metadata.image.MetadataHistory;
 import io.moldau.metadata.image.MetadataHistory.Activation;
 import java.util.ArrayList;
@@ -20,13 +21,33 @@ record LeaderHistory(List<Activation> activations, long appliedIndex) {
     ///
     /// @param activationId under which it was written; zero if unknown
     /// @param lowestOffset with `highestOffset`, where it can be; they differ if the follower lacks the entry
-    record Batch(Uuid activationId, long lowestOffset, long highestOffset) {}
+    /// @param timestampMs -1 if unknown
+    record Batch(Uuid activationId, long lowestOffset, long highestOffset, long timestampMs) {
+
+        /// A batch that the log holds.
+        static Batch at(long offset, Uuid activationId) {
+            return new Batch(activationId, offset, offset, -1);
+        }
+    }
 
     /// Whether the leader provably lacks that batch, at whichever of its offsets it is.
     boolean lacks(Batch batch) {
         var history = new MetadataHistory(TreePVector.from(activations), TreePVector.empty());
-        return history.excludes(batch.activationId(), batch.lowestOffset(), appliedIndex)
-                && history.excludes(batch.activationId(), batch.highestOffset(), appliedIndex);
+        return endsWithAnother(batch)
+                || (history.excludes(batch.activationId(), batch.lowestOffset(), appliedIndex)
+                        && history.excludes(batch.activationId(), batch.highestOffset(), appliedIndex));
+    }
+
+    /// A follower that has reached the end of an activation must have the same last batch of it.
+    private boolean endsWithAnother(Batch batch) {
+        for (int i = 1; i < activations.size(); i++) {
+            if (activations.get(i - 1).id().equals(batch.activationId())) {
+                Activation next = activations.get(i);
+                return batch.highestOffset() >= next.previousOffset()
+                        && ActivationIds.followsAnotherBatch(next.id(), batch.timestampMs());
+            }
+        }
+        return false;
     }
 
     List<Long> toNumbers() {

@@ -1,10 +1,12 @@
 package io.moldau.metadata.quorum.ratis;
 
 import io.moldau.common.Uuid;
+import io.moldau.metadata.image.ActivationIds;
 import io.moldau.metadata.image.MetadataHistory;
 import io.moldau.metadata.image.MetadataHistory.Activation;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.quorum.AppliedMetadata;
+import io.moldau.metadata.record.MetadataBatch;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import java.io.IOException;
@@ -26,6 +28,9 @@ final class LogBatches {
         LogEntryProto entry(long index) throws IOException;
     }
 
+    /// @param entry null if the log does not hold that index; the batch is then there or earlier
+    private record LastBatch(long index, @Nullable LogEntryProto entry) {}
+
     /// Epoch, controller and time of creation come first in a batch.
     private static final int FINGERPRINT_BYTES = 64;
 
@@ -45,11 +50,9 @@ final class LogBatches {
     /// Of the last batch up to that index. The metadata's list of activations covers what was purged.
     BatchIdentity identityAt(long index) throws IOException {
         AppliedMetadata.Position position = applied.position();
-        long at = index;
-        LogEntryProto entry = log.entry(at);
-        while (entry != null && !entry.hasStateMachineLogEntry()) {
-            entry = log.entry(--at);
-        }
+        LastBatch last = findLastBatch(index);
+        long at = last.index();
+        LogEntryProto entry = last.entry();
         if (entry == null) {
             return at > position.index()
                     ? BatchIdentity.UNKNOWN
@@ -57,6 +60,48 @@ final class LogBatches {
         }
         Uuid activation = activationOf(entry, position);
         return new BatchIdentity(fingerprint(entry), activation.equals(Uuid.ZERO) ? List.of() : List.of(activation));
+    }
+
+    private LastBatch findLastBatch(long highestIndex) throws IOException {
+        long at = highestIndex;
+        LogEntryProto entry = log.entry(at);
+        while (entry != null && !entry.hasStateMachineLogEntry()) {
+            entry = log.entry(--at);
+        }
+        return new LastBatch(at, entry);
+    }
+
+    /// Whether the first batch among a leader's entries is an activation that continues another log. Two logs whose
+    /// last batches are purged can have the same identity, although one has elections where the other has batches.
+    ///
+    /// @param previousIndex before those entries; both logs have the same term there
+    boolean contradictsActivationIn(List<LogEntryProto> entries, long previousIndex) throws IOException {
+        for (LogEntryProto entry : entries) {
+            if (entry.hasStateMachineLogEntry()) {
+                boolean continuesTerm =
+                        terms.applyAsLong(findLastBatch(previousIndex).index()) == entry.getTerm();
+                return !continuesTerm
+                        && ActivationIds.followsAnotherBatch(
+                                activationIn(entry, Uuid.ZERO), timestampAt(previousIndex));
+            }
+        }
+        return false;
+    }
+
+    /// Of the last batch up to that index; -1 if unknown.
+    private long timestampAt(long index) throws IOException {
+        AppliedMetadata.Position position = applied.position();
+        LastBatch last = findLastBatch(index);
+        if (last.entry() instanceof LogEntryProto entry) {
+            MetadataBatch batch =
+                    EntryFormat.decode(entry.getStateMachineLogEntry().getLogData());
+            // A batch of another epoch is never applied.
+            return batch.getEpoch() == entry.getTerm() ? batch.getCreatedMs() : -1;
+        }
+        MetadataImage image = position.image();
+        return last.index() <= position.index() && image.offset() <= index
+                ? image.provenance().timestampMs()
+                : -1;
     }
 
     private static int fingerprint(LogEntryProto batch) {
@@ -143,7 +188,7 @@ final class LogBatches {
         for (long index = position.index() + 1; index <= lastIndex; index++) {
             LogEntryProto entry = log.entry(index);
             if (entry != null && entry.hasStateMachineLogEntry()) {
-                last = new LeaderHistory.Batch(activationIn(entry, last.activationId()), index, index);
+                last = LeaderHistory.Batch.at(index, activationIn(entry, last.activationId()));
             }
         }
         return last;
@@ -152,18 +197,17 @@ final class LogBatches {
     /// An image from a snapshot has the snapshot's index, which may be that of a change of voters or of term.
     private LeaderHistory.Batch lastAppliedBatch(MetadataImage image) throws IOException {
         Uuid activation = image.history().lastActivationId();
-        long index = image.offset();
-        for (LogEntryProto entry = log.entry(index); entry != null; entry = log.entry(index)) {
-            if (entry.hasStateMachineLogEntry()) {
-                return new LeaderHistory.Batch(activation, index, index);
-            }
-            index--;
+        LastBatch last = findLastBatch(image.offset());
+        long index = last.index();
+        if (last.entry() != null) {
+            return LeaderHistory.Batch.at(index, activation);
         }
         // Purged, or fetched before this controller had a log. The last activation wrote a batch in this range.
         var activations = image.history().activations();
         return new LeaderHistory.Batch(
                 activation,
                 activations.isEmpty() ? index : activations.getLast().previousOffset() + 1,
-                index);
+                index,
+                image.provenance().timestampMs());
     }
 }

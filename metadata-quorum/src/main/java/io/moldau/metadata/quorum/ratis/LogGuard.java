@@ -5,6 +5,7 @@ import io.moldau.common.hazard.Hazard;
 import io.moldau.common.hazard.Hazards;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -55,7 +56,7 @@ final class LogGuard {
         TermIndex snapshot = TermIndex.valueOf(request.getSnapshotChunk().getTermIndex());
         TermIndex committed = log.committed();
         if (request.getLeaderTerm() == divergedTerm
-                || contradicts(snapshot, RaftStamp.identity(request))
+                || contradicts(snapshot, RaftStamp.identity(request), List.of())
                 || (snapshot.getIndex() > committed.getIndex() && snapshot.getTerm() < committed.getTerm())) {
             throw diverged(request.getServerRequest(), request.getLeaderTerm());
         }
@@ -86,7 +87,10 @@ final class LogGuard {
         LogEntryProto conflict = firstConflict(request);
         if (request.getLeaderTerm() == divergedTerm
                 || (request.hasPreviousLog()
-                        && contradicts(TermIndex.valueOf(request.getPreviousLog()), RaftStamp.identity(request)))
+                        && contradicts(
+                                TermIndex.valueOf(request.getPreviousLog()),
+                                RaftStamp.identity(request),
+                                request.getEntriesList()))
                 || reusesTerm(request)
                 || (conflict != null && conflict.getIndex() <= log.committed().getIndex())) {
             throw diverged(request.getServerRequest(), request.getLeaderTerm());
@@ -136,11 +140,14 @@ final class LogGuard {
     }
 
     /// @param theirs of the leader's log up to that entry
-    private boolean contradicts(TermIndex entry, BatchIdentity theirs) throws IOException {
+    /// @param following the leader's entries after it
+    private boolean contradicts(TermIndex entry, BatchIdentity theirs, List<LogEntryProto> following)
+            throws IOException {
         long index = entry.getIndex();
         boolean mustAgree = index <= log.committed().getIndex() || log.termAt(index) == entry.getTerm();
         return contradictsCommitted(entry.getTerm(), index)
-                || (mustAgree && log.batches().identityAt(index).contradicts(theirs));
+                || (mustAgree && log.batches().identityAt(index).contradicts(theirs))
+                || (mustAgree && log.batches().contradictsActivationIn(following, index));
     }
 
     private boolean contradictsCommitted(long term, long index) {

@@ -8,6 +8,7 @@ import io.moldau.metadata.quorum.ratis.OperatedQuorum.Member;
 import io.moldau.testing.Await;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -79,6 +80,38 @@ class DivergedHistoryTest {
         long term = quorum.member(3).quorum.applied().position().term();
         quorum.stop(IDS);
         restoreOthersAndReach(term);
+        write("other", 40);
+
+        quorum.start(IDS);
+
+        assertThatHistoriesStayApart();
+    }
+
+    /// Both histories reach the same term and index under the same activation, unless an extra election interferes.
+    /// The voter must report the conflict then too.
+    @Test
+    void aVoterReportsAnElectionInPlaceOfAPurgedBatch() throws Exception {
+        List<Integer> young = List.of(1, 3);
+        quorum.start(young);
+        quorum.write("shared");
+        quorum.start(IDS);
+        quorum.awaitEverywhere("shared");
+        quorum.stop(List.of(2));
+        quorum.backUp(2);
+        quorum.write("young");
+        long term = leaderTerm() + 10;
+        restartInTerm(young, term);
+        Member third = quorum.member(3);
+        quorum.await(
+                "the election's entry", () -> third.quorum.applied().position().term() >= term);
+        purge(third, third.quorum.applied().image().offset());
+        quorum.stop(IDS);
+        for (int id : OTHERS) {
+            quorum.restore(id);
+        }
+        quorum.start(OTHERS);
+        quorum.awaitLeader();
+        restartInTerm(OTHERS, third.quorum.applied().position().term());
         write("other", 40);
 
         quorum.start(IDS);
@@ -207,10 +240,8 @@ class DivergedHistoryTest {
         quorum.wipe(OTHERS);
         for (int id : OTHERS) {
             Files.move(aside.resolve("n" + id), quorum.directory(id));
-            // As after split votes, so that the next election is for that term.
-            quorum.open(id).voteMark().write(new VoteMark.Vote(refusedTerm - 1, ""));
         }
-        quorum.start(IDS);
+        restartInTerm(OTHERS, refusedTerm);
 
         quorum.write("later");
         quorum.awaitEverywhere("later");
@@ -301,6 +332,15 @@ class DivergedHistoryTest {
         String key = "term-" + leaderTerm();
         quorum.write(key);
         quorum.awaitEverywhere(key);
+    }
+
+    /// As after split votes, so that the next election is for that term.
+    private void restartInTerm(List<Integer> ids, long term) throws IOException {
+        quorum.stop(ids);
+        for (int id : ids) {
+            quorum.open(id).voteMark().write(new VoteMark.Vote(term - 1, ""));
+        }
+        quorum.start(ids);
     }
 
     private long leaderTerm() throws Exception {

@@ -19,21 +19,21 @@ class LeaderHistoryTest {
     void anActivationThatTheLeaderHasNotAppliedYetIsNoDivergence() {
         var leader = new LeaderHistory(List.of(FIRST), 13);
 
-        assertThat(leader.lacks(new Batch(SECOND.id(), 13, 14))).isFalse();
+        assertThat(leader.lacks(new Batch(SECOND.id(), 13, 14, -1))).isFalse();
     }
 
     @Test
     void anUnknownActivationWithinWhatTheLeaderHasAppliedIsOne() {
         var leader = new LeaderHistory(List.of(FIRST), 14);
 
-        assertThat(leader.lacks(new Batch(SECOND.id(), 13, 14))).isTrue();
+        assertThat(leader.lacks(new Batch(SECOND.id(), 13, 14, -1))).isTrue();
     }
 
     @Test
     void aBatchAfterTheEndOfItsActivationIsOneOnlyIfItCannotBeEarlier() {
         var leader = new LeaderHistory(List.of(FIRST, SECOND), 20);
 
-        assertThat(leader.lacks(new Batch(FIRST.id(), 0, 13))).isFalse();
-        assertThat(leader.lacks(new Batch(FIRST.id(), 13, 13))).isTrue();
+        assertThat(leader.lacks(new Batch(FIRST.id(), 0, 13, -1))).isFalse();
+        assertThat(leader.lacks(new Batch(FIRST.id(), 13, 13, -1))).isTrue();
     }
 }

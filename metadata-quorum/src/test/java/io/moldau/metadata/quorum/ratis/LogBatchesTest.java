@@ -3,10 +3,16 @@ package io.moldau.metadata.quorum.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.common.Uuid;
+import io.moldau.metadata.image.ActivationIds;
+import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataHistory;
+import io.moldau.metadata.image.MetadataProvenance;
 import io.moldau.metadata.quorum.AppliedMetadata;
 import io.moldau.metadata.record.MetadataBatch;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
 import java.util.TreeMap;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
@@ -16,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A log has a character for each entry: `/` is an election, `+` a change of voters, a capital letter an activation,
-/// and a small letter a later batch.
+/// and a small letter a later batch. `X` is an activation by an earlier release, whose id has no timestamp.
 class LogBatchesTest {
 
     /// The follower has no batch since the histories split, and the leader has purged its own.
@@ -33,20 +39,53 @@ class LogBatchesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/Aa//+Bb+b/C/D//", "/aa/Bb/cc//Dd"})
+    @ValueSource(strings = {"/Aa//+Bb+b/C/D//", "/aa/Bb/cc//Dd", "/Aa/Xx//Cc"})
     void aLogAgreesWithItselfHoweverMuchIsPurgedOrApplied(String entries) throws IOException {
         int last = entries.length() - 1;
         LogBatches whole = log(entries, 0, last);
+        List<LogEntryProto> all = entries(entries);
+        LeaderHistory history = history(entries);
         for (int start = 0; start <= last + 1; start++) {
             for (int applied = start - 1; applied <= last; applied++) {
                 LogBatches part = log(entries, start, applied);
+                assertThat(history.lacks(part.lastBatchUpTo(applied)))
+                        .as("snapshot, log start %d, applied up to %d", start, applied)
+                        .isFalse();
                 for (int index = 0; index <= last; index++) {
                     assertThat(part.identityAt(index).contradicts(whole.identityAt(index)))
                             .as("entry %d, log start %d, applied up to %d", index, start, applied)
                             .isFalse();
+                    assertThat(part.contradictsActivationIn(all.subList(index + 1, last + 1), index))
+                            .as("append after %d, log start %d, applied up to %d", index, start, applied)
+                            .isFalse();
                 }
             }
         }
+    }
+
+    /// Both logs have the same term and activation at the follower's end.
+    @ParameterizedTest
+    @CsvSource({"/Aaa/, /Aa//Bb", "/Aa//, /Aaa/Bb", "/Aaa/, /Aa///B"})
+    void anActivationShowsElectionsInPlaceOfBatches(String follower, String leader) throws IOException {
+        int last = follower.length() - 1;
+        List<LogEntryProto> following = entries(leader).subList(last + 1, leader.length());
+
+        for (int start = 0; start <= last + 1; start++) {
+            assertThat(log(follower, start, last).contradictsActivationIn(following, last))
+                    .as("log start %d", start)
+                    .isTrue();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/Aaa/, /Aa//Bb, true", "/Aaa, /Aa/Bb, true", "/Aa/, /Aa/Bb, false", "/Aa, /Aaa/Bb, false"})
+    void aSnapshotShowsWhetherItsLeaderLacksAPurgedBatch(String follower, String leader, boolean lacks)
+            throws IOException {
+        int last = follower.length() - 1;
+
+        LeaderHistory.Batch own = log(follower, last + 1, last).lastBatchUpTo(last);
+
+        assertThat(history(leader).lacks(own)).isEqualTo(lacks);
     }
 
     @Test
@@ -64,27 +103,25 @@ class LogBatchesTest {
 
     private static LogBatches log(String entries, long start, long lastApplied, AppliedMetadata applied) {
         var log = new TreeMap<Long, LogEntryProto>();
-        int term = 0;
-        long lastBatch = -1;
-        for (int index = 0; index < entries.length(); index++) {
-            char kind = entries.charAt(index);
-            term += kind == '/' ? 1 : 0;
-            var entry = LogEntryProto.newBuilder().setIndex(index).setTerm(term);
-            if (Character.isLetter(kind)) {
-                var batch = MetadataBatch.newBuilder().setEpoch(term).setCreatedMs(index);
-                if (Character.isUpperCase(kind)) {
-                    batch.addRecords(MetadataHistory.activation(new Uuid(7, kind), lastBatch));
-                }
-                lastBatch = index;
-                entry.setStateMachineLogEntry(
-                        StateMachineLogEntryProto.newBuilder().setLogData(EntryFormat.encode(batch.build())));
-                if (index <= lastApplied) {
-                    applied.apply(index, term, batch.build(), 1);
-                }
-            } else if (index <= lastApplied) {
-                applied.skip(index, term);
+        for (LogEntryProto entry : entries(entries)) {
+            log.put(entry.getIndex(), entry);
+        }
+        for (LogEntryProto entry : log.headMap(lastApplied, true).values()) {
+            int term = (int) entry.getTerm();
+            if (entry.hasStateMachineLogEntry()) {
+                applied.apply(
+                        entry.getIndex(),
+                        term,
+                        EntryFormat.decode(entry.getStateMachineLogEntry().getLogData()),
+                        1);
+            } else if (entry.getIndex() == start - 1) {
+                // As from a snapshot, which does not store the index of its last batch.
+                var snapshot = new MetadataProvenance(
+                        start - 1, term, applied.image().provenance().timestampMs());
+                applied.reset(new MetadataDelta(applied.image()).apply(snapshot), start - 1, term);
+            } else {
+                applied.skip(entry.getIndex(), term);
             }
-            log.put((long) index, entry.build());
         }
         log.headMap(start).clear();
         return new LogBatches(
@@ -92,5 +129,36 @@ class LogBatchesTest {
                 log::get,
                 index -> log.get(index) instanceof LogEntryProto entry ? entry.getTerm() : -1,
                 () -> lastApplied);
+    }
+
+    private static LeaderHistory history(String entries) {
+        var applied = new AppliedMetadata();
+        log(entries, 0, entries.length() - 1, applied);
+        return new LeaderHistory(applied.image().history().activations(), entries.length() - 1);
+    }
+
+    /// A batch's timestamp is its index.
+    private static List<LogEntryProto> entries(String kinds) {
+        List<LogEntryProto> entries = new ArrayList<>();
+        int term = 0;
+        long lastBatch = -1;
+        for (int index = 0; index < kinds.length(); index++) {
+            char kind = kinds.charAt(index);
+            term += kind == '/' ? 1 : 0;
+            var entry = LogEntryProto.newBuilder().setIndex(index).setTerm(term);
+            if (Character.isLetter(kind)) {
+                var batch = MetadataBatch.newBuilder().setEpoch(term).setCreatedMs(index);
+                if (Character.isUpperCase(kind)) {
+                    var random = new Random(kind);
+                    Uuid id = kind == 'X' ? Uuid.random(random) : ActivationIds.after(lastBatch, random);
+                    batch.addRecords(MetadataHistory.activation(id, lastBatch));
+                }
+                lastBatch = index;
+                entry.setStateMachineLogEntry(
+                        StateMachineLogEntryProto.newBuilder().setLogData(EntryFormat.encode(batch.build())));
+            }
+            entries.add(entry.build());
+        }
+        return entries;
     }
 }

@@ -469,7 +469,7 @@ final class OperatedQuorum implements AutoCloseable {
         }
         if (leader.activatedIn != batch.getEpoch()) {
             leader.activatedIn = batch.getEpoch();
-            batch.addRecords(MetadataHistory.activation(Uuid.random(random), image.offset()));
+            batch.addRecords(MetadataHistory.activationAfter(image, random));
         }
         MetadataRecord record = MetadataRecords.of(ConfigRecord.newBuilder()
                 .setResourceType(ConfigResource.Type.BROKER.code())
