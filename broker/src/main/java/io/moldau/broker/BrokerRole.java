@@ -6,6 +6,7 @@ import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.controller.OperatorRequests;
 import io.moldau.broker.lifecycle.BrokerRegistrar;
 import io.moldau.broker.lifecycle.NodeDirectories;
+import io.moldau.broker.lifecycle.StartException;
 import io.moldau.broker.net.NettyServer;
 import io.moldau.broker.request.RequestMetrics;
 import java.io.IOException;
@@ -26,6 +27,7 @@ final class BrokerRole {
     private final RequestMetrics requests;
     private final BrokerAssembly assembly;
     private final BrokerRegistrar registrar;
+    private final BooleanSupplier stopping;
 
     /// Opens the logs.
     ///
@@ -38,6 +40,7 @@ final class BrokerRole {
         this.assembly = new BrokerAssembly(
                 base.assembly(), directories, meters, base.listeners()::bound, base.tls()::reasonAgainst, stopping);
         this.registrar = assembly.registrar();
+        this.stopping = stopping;
     }
 
     BrokerAssembly assembly() {
@@ -74,7 +77,14 @@ final class BrokerRole {
         return registrar
                 .ready()
                 .thenCompose(_ -> base.assembly().spaces().reserveNow())
-                .thenRun(server::startAccepting);
+                .thenRun(() -> acceptClients(server));
+    }
+
+    private void acceptClients(NettyServer server) {
+        if (stopping.getAsBoolean()) {
+            throw new StartException("The node was stopped before it was ready.");
+        }
+        server.startAccepting();
     }
 
     /// Asks the controller to move this broker's leaders away, and waits for that.

@@ -9,12 +9,16 @@ import io.moldau.common.FaultHandler;
 import io.moldau.log.space.SpaceLevel;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConsumerGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -120,6 +124,35 @@ class FullDirectoryTest {
 
             storage.quotaPerFile(Long.MAX_VALUE);
             Await.until("writes to resume", () -> space.level() == SpaceLevel.AMPLE);
+        }
+        assertThat(faults.faults()).isEmpty();
+    }
+
+    /// The stop must begin within the five seconds that a start waits for its reserve.
+    @Test
+    @RunsIn(Part.CI)
+    void aBrokerThatStopsWhileItWritesItsReserveIsNeverReady() throws Exception {
+        var storage = new BreakableStorage();
+        var writing = new CompletableFuture<Void>();
+        storage.beforeOpen(file -> {
+            if (file.endsWith(".moldau-reserve-last") && writing.complete(null)) {
+                while (!Thread.currentThread().isInterrupted()) {
+                    LockSupport.park();
+                }
+            }
+        });
+        storage.leave(100L << 30);
+        var faults = new FaultHandler.Recording();
+        var config = NodeConfig.fromProperties(
+                Map.of("listeners", "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0", "log.dirs", data.toString()));
+        try (Node node =
+                Node.start(config, NodeServices.real().withStorage(storage).withFaults(faults))) {
+            writing.get();
+
+            node.stop();
+
+            assertThatThrownBy(() -> node.awaitReady(Duration.ofMinutes(2)))
+                    .hasMessage("The node was stopped before it was ready.");
         }
         assertThat(faults.faults()).isEmpty();
     }

@@ -405,6 +405,10 @@ public final class DirectorySpace {
             reserveFailed = false;
             return bytes;
         } catch (IOException e) {
+            if (Thread.currentThread().isInterrupted() && !DiskException.isFull(e)) {
+                // The node is stopping, and its next start needs what has been written.
+                throw e;
+            }
             // First, because the attempt has taken all free space, and a failed write of the metadata log is fatal.
             try {
                 long written = reserve.heldBytes();

@@ -9,6 +9,7 @@ import io.moldau.log.PartitionLog;
 import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.dir.LogDirState;
 import io.moldau.log.segment.SegmentFiles;
+import io.moldau.log.storage.NioLogStorage;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.MockTime;
 import io.moldau.testing.StagesFaults;
@@ -19,6 +20,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -313,6 +315,24 @@ class FullDiskRestartTest {
         started.set(true);
         assertThat(space.look(MARKS, 1).reserveHeld()).isTrue();
         assertThat(space.isNearReserve()).isFalse();
+    }
+
+    /// A stop interrupts the thread that checks the disk.
+    @Test
+    void anInterruptedCheckKeepsTheReserve(@TempDir Path directory) throws IOException {
+        var disk = new NioLogStorage();
+        var space = new DirectorySpace(disk, directory);
+        space.look(MARKS, 0);
+        space.makeRoom();
+
+        Thread.currentThread().interrupt();
+        try {
+            space.look(MARKS, 1);
+        } finally {
+            assertThat(Thread.interrupted()).isTrue();
+        }
+
+        assertThat(new SpaceReserve(disk, directory).heldBytes()).isEqualTo(MARKS.reserveBytes() / 4);
     }
 
     @Test

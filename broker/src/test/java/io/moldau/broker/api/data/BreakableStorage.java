@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /// Real disks, of which all or those under one directory stop taking writes when told so.
 public final class BreakableStorage implements LogStorage {
@@ -22,6 +23,12 @@ public final class BreakableStorage implements LogStorage {
     private final Map<Path, Long> badSectors = new ConcurrentHashMap<>();
     private volatile long left = -1;
     private volatile long fileQuota = Long.MAX_VALUE;
+    private volatile Consumer<Path> beforeOpen = _ -> {};
+
+    /// Runs before each file is opened, on the thread that opens it.
+    public void beforeOpen(Consumer<Path> action) {
+        beforeOpen = action;
+    }
 
     /// No file grows beyond this size, whatever the free space is.
     public void quotaPerFile(long bytes) {
@@ -53,6 +60,7 @@ public final class BreakableStorage implements LogStorage {
 
     @Override
     public LogFile open(Path path, Access access) throws IOException {
+        beforeOpen.accept(path);
         return new File(disk.open(path, access));
     }
 
