@@ -406,7 +406,8 @@ public final class DirectorySpace {
             return bytes;
         } catch (IOException e) {
             if (Thread.currentThread().isInterrupted() && !DiskException.isFull(e)) {
-                // The node is stopping, and its next start needs what has been written.
+                // The node is stopping, and may need the space. Its next start needs the last part.
+                reserve.giveUpMost();
                 throw e;
             }
             // First, because the attempt has taken all free space, and a failed write of the metadata log is fatal.

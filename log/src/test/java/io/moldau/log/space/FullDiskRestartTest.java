@@ -14,6 +14,7 @@ import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.MockTime;
 import io.moldau.testing.StagesFaults;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
@@ -319,11 +320,11 @@ class FullDiskRestartTest {
 
     /// A stop interrupts the thread that checks the disk.
     @Test
-    void anInterruptedCheckKeepsTheReserve(@TempDir Path directory) throws IOException {
+    void anInterruptedCheckKeepsOnlyTheLastReserve(@TempDir Path directory) throws IOException {
         var disk = new NioLogStorage();
         var space = new DirectorySpace(disk, directory);
         space.look(MARKS, 0);
-        space.makeRoom();
+        Files.write(directory.resolve(SpaceReserve.FILE_NAME), new byte[1_000]);
 
         Thread.currentThread().interrupt();
         try {
