@@ -26,7 +26,7 @@ final class SnapshotScheduler {
     private static final long VERIFY_NANOS_PER_BYTE = 1000;
 
     private final RaftMember member;
-    private final RatisQuorumConfig config;
+    private final SnapshotPolicy policy;
     private final AppliedMetadata applied;
     private final LogEntries entries;
     private final RatisSnapshots snapshots;
@@ -47,7 +47,7 @@ final class SnapshotScheduler {
             Time time,
             QuorumMetrics metrics) {
         this.member = member;
-        this.config = config;
+        this.policy = new SnapshotPolicy(config.snapshotBytes(), config.snapshotIntervalMs());
         this.applied = applied;
         this.entries = entries;
         this.snapshots = snapshots;
@@ -70,12 +70,11 @@ final class SnapshotScheduler {
         }
         // The count begins again when the log is reopened.
         snapshotAppliedBytes = machine.appliedBytes() < snapshotAppliedBytes ? 0 : snapshotAppliedBytes;
-        boolean bytesDue = machine.appliedBytes() - snapshotAppliedBytes >= config.snapshotBytes();
-        boolean timeDue = index > snapshotIndex
-                && time.nanoseconds() - snapshotNanos >= TimeUnit.MILLISECONDS.toNanos(config.snapshotIntervalMs());
         boolean repair = needsRepair(machine, lastLostIndex);
-        if (bytesDue || timeDue || repair) {
-            snapshot(repair, new CompletableFuture<>());
+        AppliedMetadata.Position position = applied.position();
+        long bytes = machine.appliedBytes() - snapshotAppliedBytes;
+        if (repair || policy.isDue(position, snapshotIndex, bytes, time.nanoseconds() - snapshotNanos)) {
+            snapshot(position, repair, new CompletableFuture<>());
         }
     }
 
@@ -111,10 +110,10 @@ final class SnapshotScheduler {
     }
 
     void snapshotNow(CompletableFuture<Long> done) {
-        snapshot(false, done);
+        snapshot(applied.position(), false, done);
     }
 
-    private void snapshot(boolean repair, CompletableFuture<Long> done) {
+    private void snapshot(AppliedMetadata.Position position, boolean repair, CompletableFuture<Long> done) {
         RaftServer current = member.server;
         RatisStateMachine machine = member.stateMachine;
         if (current == null || machine == null || member.closing) {
@@ -123,7 +122,6 @@ final class SnapshotScheduler {
         }
         try {
             long start = time.nanoseconds();
-            AppliedMetadata.Position position = applied.position();
             snapshotAppliedBytes = machine.appliedBytes();
             snapshotNanos = start;
             snapshotIndex = position.index();
