@@ -12,6 +12,7 @@ import io.moldau.metadata.controller.ConfigValidator;
 import io.moldau.metadata.controller.ControllerContext;
 import io.moldau.metadata.controller.ControllerSettings;
 import io.moldau.metadata.event.ThreadEventLoop;
+import io.moldau.metadata.image.ActivationIds;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.loader.MetadataLoader;
 import io.moldau.metadata.message.BrokerHeartbeatRequest;
@@ -25,6 +26,7 @@ import io.moldau.wire.message.CreateTopicsRequestData.CreatableTopic;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -86,6 +88,22 @@ class MetadataQuorumNodeTest {
         try (MetadataQuorumNode node = start()) {
             assertThat(followed(node).sameContents(node.image())).isTrue();
             assertThat(node.image().cluster().broker(1)).isNotNull();
+        }
+        assertThat(faults.faults()).isEmpty();
+    }
+
+    @Test
+    void anActivationNamesTheTimestampOfTheBatchBeforeIt() throws Exception {
+        start().close();
+        try (MetadataQuorumNode node = start()) {
+            var activation = node.image().history().activations().getLast();
+            var previous = Objects.requireNonNull(node.quorum().readLog(activation.previousOffset(), 1 << 20));
+            long timestampMs = previous.entries().getFirst().batch().getCreatedMs();
+
+            assertThat(ActivationIds.followsAnotherBatch(activation.id(), timestampMs))
+                    .isFalse();
+            assertThat(ActivationIds.followsAnotherBatch(activation.id(), timestampMs + 1))
+                    .isTrue();
         }
         assertThat(faults.faults()).isEmpty();
     }

@@ -28,8 +28,20 @@ public final class ActivationIds {
 
     /// Whether the activation provably does not follow a batch with that timestamp.
     public static boolean followsAnotherBatch(Uuid id, long timestampMs) {
+        return compareWith(id, timestampMs) != 0;
+    }
+
+    /// Whether the batch before the activation has an earlier timestamp than that.
+    public static boolean followsAnOlderBatch(Uuid id, long timestampMs) {
+        return compareWith(id, timestampMs) < 0;
+    }
+
+    /// 0 also if one of the timestamps is unknown.
+    private static int compareWith(Uuid id, long timestampMs) {
         long high = id.mostSignificantBits();
-        return (high & VERSION_MASK) == VERSION_7 && isKnown(timestampMs) && high >>> TIMESTAMP_SHIFT != timestampMs;
+        return (high & VERSION_MASK) == VERSION_7 && isKnown(timestampMs)
+                ? Long.compare(high >>> TIMESTAMP_SHIFT, timestampMs)
+                : 0;
     }
 
     private static boolean isKnown(long timestampMs) {

@@ -138,6 +138,24 @@ class MetadataFetchTest {
         assertThat(response.getVotersList()).containsExactly(0, 1);
     }
 
+    /// An observer that becomes a voter compares that timestamp with the next activation.
+    @Test
+    void aFetchedImageHasTheTimestampOfItsLastBatch() {
+        bootstrap();
+        var _ = group.member(0)
+                .append(MetadataBatch.newBuilder()
+                        .setEpoch(epoch)
+                        .setCreatedMs(42)
+                        .build());
+        group.runAll();
+        var loader = new MetadataLoader(loop(), time, faults, List.of());
+
+        loader.entries(fetch(service(0), from(0)).getEntriesList());
+
+        assertThat(loader.image().provenance()).isEqualTo(image().provenance());
+        assertThat(loader.image().provenance().timestampMs()).isEqualTo(42);
+    }
+
     @Test
     void waitingHasAnEnd() {
         bootstrap();

@@ -22,13 +22,7 @@ record LeaderHistory(List<Activation> activations, long appliedIndex) {
     /// @param activationId under which it was written; zero if unknown
     /// @param lowestOffset with `highestOffset`, where it can be; they differ if the follower lacks the entry
     /// @param timestampMs -1 if unknown
-    record Batch(Uuid activationId, long lowestOffset, long highestOffset, long timestampMs) {
-
-        /// A batch that the log holds.
-        static Batch at(long offset, Uuid activationId) {
-            return new Batch(activationId, offset, offset, -1);
-        }
-    }
+    record Batch(Uuid activationId, long lowestOffset, long highestOffset, long timestampMs) {}
 
     /// Whether the leader provably lacks that batch, at whichever of its offsets it is.
     boolean lacks(Batch batch) {
@@ -38,16 +32,27 @@ record LeaderHistory(List<Activation> activations, long appliedIndex) {
                         && history.excludes(batch.activationId(), batch.highestOffset(), appliedIndex));
     }
 
+    /// Whether the batch is newer than the leader's last one of its activation. Either the leader lacks it, or a clock
+    /// was set back. Offsets cannot decide that if the next activation began on a snapshot taken at an election.
+    boolean mayLack(Batch batch) {
+        return activationAfter(batch) instanceof Activation next
+                && ActivationIds.followsAnOlderBatch(next.id(), batch.timestampMs());
+    }
+
     /// A follower that has reached the end of an activation must have the same last batch of it.
     private boolean endsWithAnother(Batch batch) {
+        return activationAfter(batch) instanceof Activation next
+                && batch.highestOffset() >= next.previousOffset()
+                && ActivationIds.followsAnotherBatch(next.id(), batch.timestampMs());
+    }
+
+    private @Nullable Activation activationAfter(Batch batch) {
         for (int i = 1; i < activations.size(); i++) {
             if (activations.get(i - 1).id().equals(batch.activationId())) {
-                Activation next = activations.get(i);
-                return batch.highestOffset() >= next.previousOffset()
-                        && ActivationIds.followsAnotherBatch(next.id(), batch.timestampMs());
+                return activations.get(i);
             }
         }
-        return false;
+        return null;
     }
 
     List<Long> toNumbers() {

@@ -188,7 +188,8 @@ final class LogBatches {
         for (long index = position.index() + 1; index <= lastIndex; index++) {
             LogEntryProto entry = log.entry(index);
             if (entry != null && entry.hasStateMachineLogEntry()) {
-                last = LeaderHistory.Batch.at(index, activationIn(entry, last.activationId()));
+                last = new LeaderHistory.Batch(
+                        activationIn(entry, last.activationId()), index, index, timestampAt(index));
             }
         }
         return last;
@@ -200,7 +201,8 @@ final class LogBatches {
         LastBatch last = findLastBatch(image.offset());
         long index = last.index();
         if (last.entry() != null) {
-            return LeaderHistory.Batch.at(index, activation);
+            return new LeaderHistory.Batch(
+                    activation, index, index, image.provenance().timestampMs());
         }
         // Purged, or fetched before this controller had a log. The last activation wrote a batch in this range.
         var activations = image.history().activations();

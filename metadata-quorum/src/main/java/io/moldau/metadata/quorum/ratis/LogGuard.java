@@ -47,7 +47,7 @@ final class LogGuard {
         }
     }
 
-    /// Also keeps a copy of entries beyond the known commit that the leader lacks.
+    /// Also keeps a copy of what the leader may lack.
     void check(InstallSnapshotRequestProto request) throws IOException {
         checkIncarnation(request.getServerRequest(), RaftStamp.incarnation(request));
         if (request.getLeaderTerm() < log.currentTerm()) {
@@ -64,10 +64,14 @@ final class LogGuard {
         if (history == null) {
             return;
         }
-        if (history.lacks(log.batches().lastBatchUpTo(committed.getIndex()))) {
+        LeaderHistory.Batch lastCommitted = log.batches().lastBatchUpTo(committed.getIndex());
+        if (history.lacks(lastCommitted)) {
             throw diverged(request.getServerRequest(), request.getLeaderTerm());
         }
-        if (history.lacks(log.batches().lastBatchUpTo(log.last().getIndex()))) {
+        LeaderHistory.Batch last = log.batches().lastBatchUpTo(log.last().getIndex());
+        if (history.mayLack(lastCommitted)) {
+            truncated.keepAll(log, request.getLeaderTerm());
+        } else if (history.lacks(last) || history.mayLack(last)) {
             keepUncommitted(request.getLeaderTerm());
         }
     }

@@ -93,6 +93,10 @@ final class OwnLog {
         IOUtils.getFromFuture(division.getRaftLog().truncate(index), () -> "truncating the metadata log at " + index);
     }
 
+    AppliedMetadata.Position position() {
+        return applied.position();
+    }
+
     LogEntries entries() {
         return entries;
     }

@@ -1,6 +1,8 @@
 package io.moldau.metadata.quorum.ratis;
 
 import io.moldau.common.disk.DurableDirectories;
+import io.moldau.metadata.image.snapshot.ImageWriter;
+import io.moldau.metadata.quorum.AppliedMetadata;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -13,7 +15,8 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Copies of the batches that a leader replaced in this voter's log, as length-delimited entries of Ratis.
+/// Copies of the batches that a leader replaced in this voter's log, as length-delimited entries of Ratis or as a
+/// snapshot.
 ///
 /// Raft replaces only entries that were never committed. But a voter learns of a commit a moment after it happens,
 /// and if other voters were restored from old copies since, such an entry can be the last copy of an acknowledged
@@ -31,6 +34,20 @@ final class TruncatedEntries {
         this.folder = directory.resolve(FOLDER);
     }
 
+    /// Keeps the applied metadata as a snapshot, and the entries after it. Durable on return.
+    void keepAll(OwnLog log, long leaderTerm) throws IOException {
+        AppliedMetadata.Position position = log.position();
+        var bytes = new ByteArrayOutputStream();
+        ImageWriter.write(position.image(), position.index(), position.term(), bytes);
+        Path file = folder.resolve(String.format(Locale.ROOT, "term-%010d-snapshot-%d", leaderTerm, position.index()));
+        store(file, bytes);
+        keep(log, position.index() + 1, leaderTerm);
+        LOG.warn(
+                "The leader's snapshot may lack committed metadata: either controllers were restored from older"
+                        + " copies, or a clock was set back. This controller's metadata is kept copy={}",
+                file);
+    }
+
     /// Durable on return.
     void keep(OwnLog log, long fromIndex, long leaderTerm) throws IOException {
         var bytes = new ByteArrayOutputStream();
@@ -45,18 +62,22 @@ final class TruncatedEntries {
         if (batches == 0) {
             return;
         }
-        DurableDirectories.create(folder);
         Path file = folder.resolve(String.format(Locale.ROOT, "term-%010d-offset-%d", leaderTerm, fromIndex));
         if (Files.exists(file) && Files.size(file) > bytes.size()) {
             // An installation is repeated after the log was truncated for it.
             return;
         }
-        DurableFiles.replace(file, ByteBuffer.wrap(bytes.toByteArray()));
+        store(file, bytes);
         LOG.warn(
                 "a new leader replaces metadata that is not known to be committed: offset={} batches={} copy={}",
                 fromIndex,
                 batches,
                 file);
+    }
+
+    private void store(Path file, ByteArrayOutputStream bytes) throws IOException {
+        DurableDirectories.create(folder);
+        DurableFiles.replace(file, ByteBuffer.wrap(bytes.toByteArray()));
         try (Stream<Path> files = Files.list(folder)) {
             for (Path old :
                     files.sorted(Comparator.reverseOrder()).skip(KEPT_FILES).toList()) {

@@ -91,16 +91,9 @@ class DivergedHistoryTest {
     /// The voter must report the conflict then too.
     @Test
     void aVoterReportsAnElectionInPlaceOfAPurgedBatch() throws Exception {
-        List<Integer> young = List.of(1, 3);
-        quorum.start(young);
-        quorum.write("shared");
-        quorum.start(IDS);
-        quorum.awaitEverywhere("shared");
-        quorum.stop(List.of(2));
-        quorum.backUp(2);
-        quorum.write("young");
+        writeOneBatchAfterBackup();
         long term = leaderTerm() + 10;
-        restartInTerm(young, term);
+        restartInTerm(List.of(1, 3), term);
         Member third = quorum.member(3);
         quorum.await(
                 "the election's entry", () -> third.quorum.applied().position().term() >= term);
@@ -117,6 +110,42 @@ class DivergedHistoryTest {
         quorum.start(IDS);
 
         assertThatHistoriesStayApart();
+    }
+
+    /// The restored voters start from a snapshot beyond the batch that they lack, so no offset shows the conflict.
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aSnapshotDestroysNoBatchThatItsLeaderMayLack(boolean inOwnSnapshot) throws Exception {
+        writeOneBatchAfterBackup();
+        if (inOwnSnapshot) {
+            purge(quorum.member(3), 0);
+        }
+        quorum.stop(IDS);
+        quorum.restore(1);
+        for (int election = 0; election < 2; election++) {
+            quorum.start(OTHERS);
+            long term = leaderTerm();
+            for (Member member : quorum.running()) {
+                quorum.await(
+                        "the election's entry",
+                        () -> member.quorum.applied().position().term() >= term);
+                purge(member, 0);
+            }
+            quorum.stop(OTHERS);
+        }
+        quorum.start(OTHERS);
+        write("other", 40);
+        quorum.awaitEverywhere("other-39");
+        for (Member member : quorum.running()) {
+            purge(member, 10);
+        }
+
+        quorum.start(IDS);
+
+        awaitRefusalOrFollowing();
+        Path directory = quorum.directory(3);
+        Path kept = quorum.member(3).has("other-39") ? directory.resolve(TruncatedEntries.FOLDER) : directory;
+        assertThat(OperatedQuorum.holds(kept, "young")).isTrue();
     }
 
     @Test
@@ -284,14 +313,20 @@ class DivergedHistoryTest {
         return IDS.stream().filter(other -> other != id).toList();
     }
 
-    /// If an election lets voter 3 lead with a longer log, it is the others that refuse.
     private void assertThatHistoriesStayApart() throws InterruptedException {
+        awaitRefusalOrFollowing();
+        assertThat(quorum.member(3).has("other-39"))
+                .as("the histories are merged")
+                .isFalse();
+    }
+
+    /// If an election lets voter 3 lead with a longer log, it is the others that refuse.
+    private void awaitRefusalOrFollowing() throws InterruptedException {
         Member third = quorum.member(3);
         quorum.await(
                 "a voter to refuse, or voter 3 to follow",
                 () -> third.has("other-39")
                         || quorum.running().stream().anyMatch(member -> member.reports(Hazard.STALE_METADATA)));
-        assertThat(third.has("other-39")).as("the histories are merged").isFalse();
     }
 
     /// Afterwards that voter has no entry after its snapshot.
@@ -332,6 +367,18 @@ class DivergedHistoryTest {
         String key = "term-" + leaderTerm();
         quorum.write(key);
         quorum.awaitEverywhere(key);
+    }
+
+    /// Voter 2 stops for its backup. It started last, so it does not lead, and the activation continues.
+    private void writeOneBatchAfterBackup() throws Exception {
+        quorum.start(List.of(1, 3));
+        quorum.write("shared");
+        quorum.start(IDS);
+        quorum.awaitEverywhere("shared");
+        quorum.stop(List.of(2));
+        quorum.backUp(2);
+        quorum.write("young");
+        quorum.awaitEverywhere("young");
     }
 
     /// As after split votes, so that the next election is for that term.

@@ -48,7 +48,8 @@ class LogBatchesTest {
         for (int start = 0; start <= last + 1; start++) {
             for (int applied = start - 1; applied <= last; applied++) {
                 LogBatches part = log(entries, start, applied);
-                assertThat(history.lacks(part.lastBatchUpTo(applied)))
+                LeaderHistory.Batch own = part.lastBatchUpTo(applied);
+                assertThat(history.lacks(own) || history.mayLack(own))
                         .as("snapshot, log start %d, applied up to %d", start, applied)
                         .isFalse();
                 for (int index = 0; index <= last; index++) {
@@ -86,6 +87,17 @@ class LogBatchesTest {
         LeaderHistory.Batch own = log(follower, last + 1, last).lastBatchUpTo(last);
 
         assertThat(history(leader).lacks(own)).isEqualTo(lacks);
+    }
+
+    /// The leader's log is `/Aa//B`, and it started from a snapshot at the second election.
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aSnapshotShowsAnElectionInPlaceOfABatchInTheLog(int lastApplied) throws IOException {
+        var next = new MetadataHistory.Activation(ActivationIds.after(2, new Random(1)), 3);
+        var leader = new LeaderHistory(List.of(history("/A").activations().getFirst(), next), 5);
+
+        assertThat(leader.lacks(log("/Aaa", 0, lastApplied).lastBatchUpTo(3))).isTrue();
+        assertThat(leader.lacks(log("/Aa/", 0, lastApplied).lastBatchUpTo(3))).isFalse();
     }
 
     @Test
