@@ -16,6 +16,7 @@ import io.moldau.broker.controller.PeerRaftTransport;
 import io.moldau.broker.lifecycle.ControllerLocks;
 import io.moldau.broker.lifecycle.DataDirectories;
 import io.moldau.broker.lifecycle.LateController;
+import io.moldau.broker.lifecycle.SeenMetadata;
 import io.moldau.broker.lifecycle.StartException;
 import io.moldau.broker.listener.Advertised;
 import io.moldau.broker.metadata.ClusterView;
@@ -294,8 +295,8 @@ final class ControllerRole implements AutoCloseable {
     }
 
     /// Has this controller follow the others' log whenever it is no voter.
-    void follow(Controllers others) {
-        quorum.thenAccept(node -> node.follow(others.metadata(), others.active()));
+    void follow(Controllers others, SeenMetadata seen) {
+        quorum.thenAccept(node -> node.follow(others.metadata(), others.active(), seen::position));
     }
 
     private MetadataQuorumNode startQuorum(DataDirectories opened, ConfigResolver resolver) {

@@ -143,9 +143,10 @@ public final class Node implements AutoCloseable {
 
         ClusterIdentity identity = new ClusterIdentity(config, seeds, controller, services.random());
         String known;
+        SeenMetadata seen;
         NodeBase base;
         try {
-            SeenMetadata seen = SeenMetadata.read(services.storage(), config.dataDirs());
+            seen = SeenMetadata.read(services.storage(), config.dataDirs());
             // Where nobody has to be asked the quorum elects itself while the rest is put together.
             known = identity.known();
             if (known != null) {
@@ -164,7 +165,7 @@ public final class Node implements AutoCloseable {
         }
         if (controller != null && config.voters().isEmpty()) {
             // As long as this controller is no voter it must not ask itself.
-            controller.follow(closings.opened("connections of a controller that is no voter", others(base)));
+            controller.follow(closings.opened("connections of a controller that is no voter", others(base)), seen);
         }
         if (known == null) {
             Uuid found = identity.find(base.peers().controllers(), services.time(), base.timer());

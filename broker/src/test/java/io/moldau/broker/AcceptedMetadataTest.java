@@ -211,7 +211,7 @@ class AcceptedMetadataTest {
         return Files.readString(folder.resolve(SEGMENT), ISO_8859_1);
     }
 
-    private static void copy(Path from, Path to) throws IOException {
+    static void copy(Path from, Path to) throws IOException {
         try (Stream<Path> files = Files.walk(from)) {
             for (Path file : files.toList()) {
                 Files.copy(file, to.resolve(from.relativize(file)));

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.common.FaultHandler;
+import io.moldau.common.hazard.Hazard;
 import io.moldau.metadata.image.ControllerRegistration;
+import io.moldau.metadata.quorum.ratis.RatisQuorum;
 import io.moldau.testing.Await;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
@@ -14,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -108,6 +111,53 @@ class JoiningTest {
             cluster.begin(3);
             cluster.begin(4).awaitReady(PATIENCE);
             awaitVoters(admin, 2, 3);
+        }
+    }
+
+    @Test
+    @RunsIn(Part.CI)
+    void aVoterDoesNotFollowAQuorumThatWasRestoredFromBeforeItJoined() throws Exception {
+        try (TestCluster cluster = first().start()) {
+            cluster.stop(1);
+            AcceptedMetadataTest.copy(data.resolve("node-1"), data.resolve("backup"));
+            join(cluster, 2, "controller", controller(1)).start();
+            try (Admin admin = Admin.create(Map.of("bootstrap.servers", client(1)))) {
+                awaitVoters(admin, 1, 2);
+            }
+            createTopic("young");
+            Await.whileTrue(() -> cluster.node(2).metadata().image().topics().topic("young") == null);
+            cluster.stop(1);
+            var original = Objects.requireNonNull(
+                            cluster.node(2).view().quorum().get())
+                    .applied();
+            cluster.stop(2);
+            Files.move(data.resolve("node-1"), data.resolve("lost"));
+            Files.move(data.resolve("backup"), data.resolve("node-1"));
+            // With a later term, the restored voter looks as if it had removed the other.
+            cluster.begin(1).awaitReady(PATIENCE);
+            while (cluster.node(1).metadata().image().provenance().epoch()
+                    <= original.position().term() + 1) {
+                cluster.stop(1);
+                cluster.begin(1).awaitReady(PATIENCE);
+            }
+            for (int i = 0; i <= original.position().index(); i++) {
+                createTopic("other-" + i);
+            }
+
+            Node second = cluster.begin(2);
+
+            var quorum = Objects.requireNonNull(second.view().quorum().get());
+            ((RatisQuorum) quorum).whenRetired().get();
+            Await.whileTrue(() -> cluster.hazards(2).count(Hazard.STALE_METADATA) == 0);
+            // Several of the observer's checks, in which nothing may happen.
+            Await.pass(Duration.ofSeconds(2));
+            assertThat(quorum.applied().image().topics().topic("other-0")).isNull();
+        }
+    }
+
+    private void createTopic(String name) throws Exception {
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", client(1)))) {
+            admin.createTopics(List.of(new NewTopic(name, 1, (short) 1))).all().get();
         }
     }
 

@@ -20,6 +20,7 @@ import io.moldau.metadata.controller.TopicConfigDescriber;
 import io.moldau.metadata.event.ThreadEventLoop;
 import io.moldau.metadata.image.ControllerRegistration;
 import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.MetadataPosition;
 import io.moldau.metadata.image.VersionRange;
 import io.moldau.metadata.quorum.MetadataQuorum;
 import io.moldau.metadata.quorum.QuorumMetrics;
@@ -42,6 +43,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -292,17 +294,26 @@ public final class MetadataQuorumNode implements AutoCloseable {
     /// @param channels the other controllers
     /// @param active whichever of them is active
     public void follow(ControllerChannels channels, NodeToController active) {
+        follow(channels, active, () -> MetadataPosition.NONE);
+    }
+
+    /// The same for a node that stores its position. Voters that were restored from before this controller joined look
+    /// as if they had removed it, and their snapshot would replace its log if it joined again.
+    ///
+    /// @param seen metadata that lacks this position is refused
+    public void follow(ControllerChannels channels, NodeToController active, Supplier<MetadataPosition> seen) {
         if (config.voters().isEmpty() && quorum instanceof RatisQuorum ratis) {
             if (joinsOthers(config)) {
-                observe(ratis, channels, active);
+                observe(ratis, channels, active, seen);
             } else {
                 // A single node needs no thread for this. It learns of others as it adds them.
-                var _ = ratis.whenRetired().thenRun(() -> observe(ratis, channels, active));
+                var _ = ratis.whenRetired().thenRun(() -> observe(ratis, channels, active, seen));
             }
         }
     }
 
-    private synchronized void observe(RatisQuorum ratis, ControllerChannels channels, NodeToController active) {
+    private synchronized void observe(
+            RatisQuorum ratis, ControllerChannels channels, NodeToController active, Supplier<MetadataPosition> seen) {
         if (stopping) {
             return;
         }
@@ -313,6 +324,7 @@ public final class MetadataQuorumNode implements AutoCloseable {
                 ratis,
                 channels,
                 active,
+                seen,
                 services.time(),
                 services.faults());
         observer = following;

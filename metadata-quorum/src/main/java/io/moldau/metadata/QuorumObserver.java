@@ -4,6 +4,7 @@ import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.FaultHandler;
 import io.moldau.common.Uuid;
+import io.moldau.common.hazard.Hazards;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.channel.ControllerChannels;
 import io.moldau.metadata.channel.MetadataFetcher;
@@ -13,6 +14,7 @@ import io.moldau.metadata.event.EventLoop;
 import io.moldau.metadata.event.ThreadEventLoop;
 import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.MetadataPosition;
 import io.moldau.metadata.image.loader.LoaderManifest;
 import io.moldau.metadata.image.loader.MetadataLoader;
 import io.moldau.metadata.image.publisher.MetadataPublisher;
@@ -28,6 +30,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,6 +60,7 @@ final class QuorumObserver implements AutoCloseable {
     private final RatisQuorum quorum;
     private final ControllerChannels channels;
     private final NodeToController active;
+    private final Supplier<MetadataPosition> seen;
     private final Path scratchFile;
     private final EventLoop loop;
     private final Time time;
@@ -79,6 +83,7 @@ final class QuorumObserver implements AutoCloseable {
             RatisQuorum quorum,
             ControllerChannels channels,
             NodeToController active,
+            Supplier<MetadataPosition> seen,
             Time time,
             FaultHandler faults) {
         this.config = config;
@@ -87,6 +92,7 @@ final class QuorumObserver implements AutoCloseable {
         this.quorum = quorum;
         this.channels = channels;
         this.active = active;
+        this.seen = seen;
         this.scratchFile = config.directory().resolve("fetched.snapshot");
         this.time = time;
         this.faults = faults;
@@ -127,8 +133,18 @@ final class QuorumObserver implements AutoCloseable {
         if (current == null) {
             var fetching = new ThreadEventLoop("metadata-observer-" + config.nodeId(), time, faults);
             var loader = new MetadataLoader(fetching, time, faults, List.of(new ToQuorum()));
+            // The node's own fetcher reports the hazards.
             current = new MetadataFetcher(
-                    config.nodeId(), clusterId, directoryId, channels, loader, scratchFile, fetching, time);
+                    config.nodeId(),
+                    clusterId,
+                    directoryId,
+                    channels,
+                    loader,
+                    scratchFile,
+                    fetching,
+                    time,
+                    seen,
+                    new Hazards());
             fetcher = current;
             current.start();
         }
