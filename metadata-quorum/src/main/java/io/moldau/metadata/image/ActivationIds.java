@@ -28,20 +28,14 @@ public final class ActivationIds {
 
     /// Whether the activation provably does not follow a batch with that timestamp.
     public static boolean followsAnotherBatch(Uuid id, long timestampMs) {
-        return compareWith(id, timestampMs) != 0;
+        long previous = previousTimestampMs(id);
+        return isKnown(previous) && isKnown(timestampMs) && previous != timestampMs;
     }
 
-    /// Whether the batch before the activation has an earlier timestamp than that.
-    public static boolean followsAnOlderBatch(Uuid id, long timestampMs) {
-        return compareWith(id, timestampMs) < 0;
-    }
-
-    /// 0 also if one of the timestamps is unknown.
-    private static int compareWith(Uuid id, long timestampMs) {
+    /// Of the batch before the activation; -1 if unknown.
+    public static long previousTimestampMs(Uuid id) {
         long high = id.mostSignificantBits();
-        return (high & VERSION_MASK) == VERSION_7 && isKnown(timestampMs)
-                ? Long.compare(high >>> TIMESTAMP_SHIFT, timestampMs)
-                : 0;
+        return (high & VERSION_MASK) == VERSION_7 ? high >>> TIMESTAMP_SHIFT : -1;
     }
 
     private static boolean isKnown(long timestampMs) {

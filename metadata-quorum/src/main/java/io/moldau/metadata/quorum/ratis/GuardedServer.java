@@ -1,6 +1,7 @@
 package io.moldau.metadata.quorum.ratis;
 
 import io.moldau.common.Uuid;
+import io.moldau.metadata.quorum.AppliedMetadata;
 import io.moldau.metadata.quorum.Voter;
 import io.moldau.metadata.quorum.admission.Admission;
 import io.moldau.metadata.quorum.admission.LogPosition;
@@ -83,6 +84,7 @@ final class GuardedServer {
 
     InstallSnapshotRequestProto stamped(InstallSnapshotRequestProto request) throws IOException {
         InstallSnapshotRequestProto.SnapshotChunkProto chunk = request.getSnapshotChunk();
+        AppliedMetadata.Position applied = log.position();
         // Ratis takes no later chunk of a transfer whose first one was refused.
         return request.toBuilder()
                 .setUnknownFields(
@@ -91,7 +93,9 @@ final class GuardedServer {
                                         log.incarnation(),
                                         log.batches()
                                                 .identityAt(chunk.getTermIndex().getIndex()),
-                                        log.history())
+                                        new LeaderHistory(
+                                                applied.image().history().activations(), applied.index()),
+                                        applied.image().provenance())
                                 : RaftStamp.of(log.incarnation()))
                 .build();
     }

@@ -4,6 +4,7 @@ import io.moldau.common.Uuid;
 import io.moldau.metadata.image.ActivationIds;
 import io.moldau.metadata.image.MetadataHistory;
 import io.moldau.metadata.image.MetadataHistory.Activation;
+import io.moldau.metadata.image.MetadataProvenance;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +23,14 @@ record LeaderHistory(List<Activation> activations, long appliedIndex) {
     /// @param activationId under which it was written; zero if unknown
     /// @param lowestOffset with `highestOffset`, where it can be; they differ if the follower lacks the entry
     /// @param timestampMs -1 if unknown
-    record Batch(Uuid activationId, long lowestOffset, long highestOffset, long timestampMs) {}
+    record Batch(Uuid activationId, long lowestOffset, long highestOffset, long timestampMs) {
+
+        /// Whether the timestamps fail to confirm that this is the last batch up to that offset, or an earlier one.
+        private boolean isTooNewFor(long offset, long lastTimestampMs) {
+            return lastTimestampMs >= 0
+                    && (highestOffset < offset ? timestampMs >= lastTimestampMs : timestampMs > lastTimestampMs);
+        }
+    }
 
     /// Whether the leader provably lacks that batch, at whichever of its offsets it is.
     boolean lacks(Batch batch) {
@@ -32,11 +40,15 @@ record LeaderHistory(List<Activation> activations, long appliedIndex) {
                         && history.excludes(batch.activationId(), batch.highestOffset(), appliedIndex));
     }
 
-    /// Whether the batch is newer than the leader's last one of its activation. Either the leader lacks it, or a clock
-    /// was set back. Offsets cannot decide that if the next activation began on a snapshot taken at an election.
-    boolean mayLack(Batch batch) {
-        return activationAfter(batch) instanceof Activation next
-                && ActivationIds.followsAnOlderBatch(next.id(), batch.timestampMs());
+    /// Whether the batch is too new for its place in the leader's log. Either the leader lacks it, or a clock was set
+    /// back. Offsets cannot decide that if the leader started from a snapshot taken at an election.
+    ///
+    /// @param last of the leader's metadata, where its last activation ends so far
+    boolean mayLack(Batch batch, MetadataProvenance last) {
+        if (activationAfter(batch) instanceof Activation next) {
+            return batch.isTooNewFor(next.previousOffset(), ActivationIds.previousTimestampMs(next.id()));
+        }
+        return batch.isTooNewFor(last.offset(), last.timestampMs());
     }
 
     /// A follower that has reached the end of an activation must have the same last batch of it.

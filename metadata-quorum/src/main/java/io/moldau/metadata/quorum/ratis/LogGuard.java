@@ -3,6 +3,7 @@ package io.moldau.metadata.quorum.ratis;
 import io.moldau.common.Uuid;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.common.hazard.Hazards;
+import io.moldau.metadata.image.MetadataProvenance;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -69,9 +70,11 @@ final class LogGuard {
             throw diverged(request.getServerRequest(), request.getLeaderTerm());
         }
         LeaderHistory.Batch last = log.batches().lastBatchUpTo(log.last().getIndex());
-        if (history.mayLack(lastCommitted)) {
+        MetadataProvenance leaders = RaftStamp.provenance(request);
+        // What an observer has fetched beyond the snapshot is not replaced.
+        if (lastCommitted.highestOffset() <= snapshot.getIndex() && history.mayLack(lastCommitted, leaders)) {
             truncated.keepAll(log, request.getLeaderTerm());
-        } else if (history.lacks(last) || history.mayLack(last)) {
+        } else if (history.lacks(last) || history.mayLack(last, leaders)) {
             keepUncommitted(request.getLeaderTerm());
         }
     }

@@ -110,11 +110,6 @@ final class OwnLog {
         return applied.image().history().recovery().supersedes(incarnation);
     }
 
-    LeaderHistory history() {
-        AppliedMetadata.Position position = applied.position();
-        return new LeaderHistory(position.image().history().activations(), position.index());
-    }
-
     /// The incarnation in this log, committed or not; zero if there is none.
     Uuid incarnation() throws IOException {
         return incarnationUpTo(Long.MAX_VALUE);

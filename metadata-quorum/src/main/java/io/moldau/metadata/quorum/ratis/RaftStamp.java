@@ -1,6 +1,7 @@
 package io.moldau.metadata.quorum.ratis;
 
 import io.moldau.common.Uuid;
+import io.moldau.metadata.image.MetadataProvenance;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.Message;
@@ -15,6 +16,7 @@ final class RaftStamp {
     private static final int FINGERPRINT = 1001;
     private static final int HISTORY = 1002;
     private static final int ACTIVATIONS = 1003;
+    private static final int PROVENANCE = 1004;
 
     private RaftStamp() {}
 
@@ -37,12 +39,28 @@ final class RaftStamp {
     }
 
     /// For the first chunk of a snapshot.
-    static UnknownFieldSet withHistory(Uuid incarnation, BatchIdentity identity, LeaderHistory history) {
+    static UnknownFieldSet withHistory(
+            Uuid incarnation, BatchIdentity identity, LeaderHistory history, MetadataProvenance provenance) {
         var numbers = UnknownFieldSet.Field.newBuilder();
         history.toNumbers().forEach(numbers::addFixed64);
         return withIdentity(incarnation, identity).toBuilder()
                 .addField(HISTORY, numbers.build())
+                .addField(
+                        PROVENANCE,
+                        UnknownFieldSet.Field.newBuilder()
+                                .addFixed64(provenance.offset())
+                                .addFixed64(provenance.epoch())
+                                .addFixed64(provenance.timestampMs())
+                                .build())
                 .build();
+    }
+
+    /// Of the sender's metadata; empty if it does not say.
+    static MetadataProvenance provenance(Message request) {
+        List<Long> values = request.getUnknownFields().getField(PROVENANCE).getFixed64List();
+        return values.size() == 3
+                ? new MetadataProvenance(values.get(0), values.get(1).intValue(), values.get(2))
+                : MetadataProvenance.EMPTY;
     }
 
     /// Null if the sender does not say.

@@ -27,6 +27,7 @@ final class TruncatedEntries {
 
     static final String FOLDER = "truncated";
     private static final int KEPT_FILES = 20;
+    private static final long LOG_BYTES = 2 << 20;
 
     private final Path folder;
 
@@ -37,11 +38,21 @@ final class TruncatedEntries {
     /// Keeps the applied metadata as a snapshot, and the entries after it. Durable on return.
     void keepAll(OwnLog log, long leaderTerm) throws IOException {
         AppliedMetadata.Position position = log.position();
+        keep(log, position.index() + 1, leaderTerm);
+        Path file = folder.resolve(String.format(Locale.ROOT, "term-%010d-snapshot-%d", leaderTerm, position.index()));
+        if (Files.exists(file)) {
+            return;
+        }
         var bytes = new ByteArrayOutputStream();
         ImageWriter.write(position.image(), position.index(), position.term(), bytes);
-        Path file = folder.resolve(String.format(Locale.ROOT, "term-%010d-snapshot-%d", leaderTerm, position.index()));
+        // The leader's snapshot is about as large. The voter would exit if the two left no space for its log.
+        long needed = 2L * bytes.size() + LOG_BYTES;
+        DurableDirectories.create(folder);
+        if (Files.getFileStore(folder).getUsableSpace() < needed) {
+            throw new IOException("This controller must copy its metadata to " + folder + " before it installs the"
+                    + " leader's snapshot, which needs " + needed + " free bytes. Free disk space there.");
+        }
         store(file, bytes);
-        keep(log, position.index() + 1, leaderTerm);
         LOG.warn(
                 "The leader's snapshot may lack committed metadata: either controllers were restored from older"
                         + " copies, or a clock was set back. This controller's metadata is kept copy={}",

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Terms and indexes do not show a follower that its leader has another history.
@@ -114,8 +115,9 @@ class DivergedHistoryTest {
 
     /// The restored voters start from a snapshot beyond the batch that they lack, so no offset shows the conflict.
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aSnapshotDestroysNoBatchThatItsLeaderMayLack(boolean inOwnSnapshot) throws Exception {
+    @CsvSource({"true, false", "false, true"})
+    void aSnapshotDestroysNoBatchThatItsLeaderMayLack(boolean inOwnSnapshot, boolean beforeActivation)
+            throws Exception {
         writeOneBatchAfterBackup();
         if (inOwnSnapshot) {
             purge(quorum.member(3), 0);
@@ -132,6 +134,14 @@ class DivergedHistoryTest {
                 purge(member, 0);
             }
             quorum.stop(OTHERS);
+        }
+        if (beforeActivation) {
+            // Voter 2 needs this voter to commit its election.
+            quorum.start(List.of(2, 3));
+            quorum.await(
+                    "a leader or a refusal",
+                    () -> quorum.leader().isPresent() || quorum.member(3).reports(Hazard.STALE_METADATA));
+            quorum.stop(List.of(3));
         }
         quorum.start(OTHERS);
         write("other", 40);

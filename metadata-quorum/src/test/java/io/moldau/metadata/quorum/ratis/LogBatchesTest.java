@@ -49,7 +49,7 @@ class LogBatchesTest {
             for (int applied = start - 1; applied <= last; applied++) {
                 LogBatches part = log(entries, start, applied);
                 LeaderHistory.Batch own = part.lastBatchUpTo(applied);
-                assertThat(history.lacks(own) || history.mayLack(own))
+                assertThat(history.lacks(own) || history.mayLack(own, provenance(entries)))
                         .as("snapshot, log start %d, applied up to %d", start, applied)
                         .isFalse();
                 for (int index = 0; index <= last; index++) {
@@ -100,6 +100,17 @@ class LogBatchesTest {
         assertThat(leader.lacks(log("/Aa/", 0, lastApplied).lastBatchUpTo(3))).isFalse();
     }
 
+    /// The follower's last batch has offset and timestamp 3.
+    @ParameterizedTest
+    @CsvSource({"4, 2, true", "4, 3, true", "3, 2, true", "4, 4, false", "3, 3, false", "-1, -1, false"})
+    void aLeaderWithoutALaterActivationIsComparedByItsLastBatch(long offset, long timestampMs, boolean inDoubt)
+            throws IOException {
+        LeaderHistory.Batch own = log("/Aaa", 0, 3).lastBatchUpTo(3);
+
+        assertThat(history("/A").mayLack(own, new MetadataProvenance(offset, 1, timestampMs)))
+                .isEqualTo(inDoubt);
+    }
+
     @Test
     void uncommittedEntriesSayNothingAboutFetchedMetadata() throws IOException {
         var fetched = new AppliedMetadata();
@@ -141,6 +152,12 @@ class LogBatchesTest {
                 log::get,
                 index -> log.get(index) instanceof LogEntryProto entry ? entry.getTerm() : -1,
                 () -> lastApplied);
+    }
+
+    private static MetadataProvenance provenance(String entries) {
+        var applied = new AppliedMetadata();
+        log(entries, 0, entries.length() - 1, applied);
+        return applied.image().provenance();
     }
 
     private static LeaderHistory history(String entries) {
