@@ -296,7 +296,7 @@ final class ControllerRole implements AutoCloseable {
 
     /// Has this controller follow the others' log whenever it is no voter.
     void follow(Controllers others, SeenMetadata seen) {
-        quorum.thenAccept(node -> node.follow(others.metadata(), others.active(), seen::position));
+        quorum.thenAccept(node -> node.follow(others.metadata(), others.active(), seen::position, services.hazards()));
     }
 
     private MetadataQuorumNode startQuorum(DataDirectories opened, ConfigResolver resolver) {

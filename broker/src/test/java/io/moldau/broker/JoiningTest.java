@@ -7,7 +7,6 @@ import io.moldau.broker.config.NodeConfig;
 import io.moldau.common.FaultHandler;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.metadata.image.ControllerRegistration;
-import io.moldau.metadata.quorum.ratis.RatisQuorum;
 import io.moldau.testing.Await;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
@@ -127,30 +126,32 @@ class JoiningTest {
             createTopic("young");
             Await.whileTrue(() -> cluster.node(2).metadata().image().topics().topic("young") == null);
             cluster.stop(1);
-            var original = Objects.requireNonNull(
-                            cluster.node(2).view().quorum().get())
-                    .applied();
+            var original =
+                    Objects.requireNonNull(cluster.node(2).view().quorum().get());
+            // Its node can then load the metadata from its own controller, and sees no conflict.
+            original.takeSnapshot().get();
             cluster.stop(2);
             Files.move(data.resolve("node-1"), data.resolve("lost"));
             Files.move(data.resolve("backup"), data.resolve("node-1"));
             // With a later term, the restored voter looks as if it had removed the other.
             cluster.begin(1).awaitReady(PATIENCE);
             while (cluster.node(1).metadata().image().provenance().epoch()
-                    <= original.position().term() + 1) {
+                    <= original.applied().position().term() + 1) {
                 cluster.stop(1);
                 cluster.begin(1).awaitReady(PATIENCE);
             }
-            for (int i = 0; i <= original.position().index(); i++) {
+            for (int i = 0; i <= original.applied().position().index(); i++) {
                 createTopic("other-" + i);
             }
 
             Node second = cluster.begin(2);
 
             var quorum = Objects.requireNonNull(second.view().quorum().get());
-            ((RatisQuorum) quorum).whenRetired().get();
-            Await.whileTrue(() -> cluster.hazards(2).count(Hazard.STALE_METADATA) == 0);
-            // Several of the observer's checks, in which nothing may happen.
-            Await.pass(Duration.ofSeconds(2));
+            Await.until(
+                    "the observer's refusal",
+                    () -> cluster.hazards(2).all().stream()
+                            .anyMatch(it -> it.kind() == Hazard.STALE_METADATA
+                                    && it.subject().equals("quorum observer")));
             assertThat(quorum.applied().image().topics().topic("other-0")).isNull();
         }
     }

@@ -294,26 +294,32 @@ public final class MetadataQuorumNode implements AutoCloseable {
     /// @param channels the other controllers
     /// @param active whichever of them is active
     public void follow(ControllerChannels channels, NodeToController active) {
-        follow(channels, active, () -> MetadataPosition.NONE);
+        follow(channels, active, () -> MetadataPosition.NONE, new Hazards());
     }
 
     /// The same for a node that stores its position. Voters that were restored from before this controller joined look
     /// as if they had removed it, and their snapshot would replace its log if it joined again.
     ///
     /// @param seen metadata that lacks this position is refused
-    public void follow(ControllerChannels channels, NodeToController active, Supplier<MetadataPosition> seen) {
+    /// @param hazards report such a refusal
+    public void follow(
+            ControllerChannels channels, NodeToController active, Supplier<MetadataPosition> seen, Hazards hazards) {
         if (config.voters().isEmpty() && quorum instanceof RatisQuorum ratis) {
             if (joinsOthers(config)) {
-                observe(ratis, channels, active, seen);
+                observe(ratis, channels, active, seen, hazards);
             } else {
                 // A single node needs no thread for this. It learns of others as it adds them.
-                var _ = ratis.whenRetired().thenRun(() -> observe(ratis, channels, active, seen));
+                var _ = ratis.whenRetired().thenRun(() -> observe(ratis, channels, active, seen, hazards));
             }
         }
     }
 
     private synchronized void observe(
-            RatisQuorum ratis, ControllerChannels channels, NodeToController active, Supplier<MetadataPosition> seen) {
+            RatisQuorum ratis,
+            ControllerChannels channels,
+            NodeToController active,
+            Supplier<MetadataPosition> seen,
+            Hazards hazards) {
         if (stopping) {
             return;
         }
@@ -325,6 +331,7 @@ public final class MetadataQuorumNode implements AutoCloseable {
                 channels,
                 active,
                 seen,
+                hazards,
                 services.time(),
                 services.faults());
         observer = following;

@@ -4,6 +4,7 @@ import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.FaultHandler;
 import io.moldau.common.Uuid;
+import io.moldau.common.hazard.Hazard;
 import io.moldau.common.hazard.Hazards;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.channel.ControllerChannels;
@@ -43,6 +44,8 @@ final class QuorumObserver implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(QuorumObserver.class);
 
+    private static final String SUBJECT = "quorum observer";
+
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     /// Longer than a controller holds a fetch: what it said about the leader is out of date then.
     private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(12);
@@ -61,12 +64,14 @@ final class QuorumObserver implements AutoCloseable {
     private final ControllerChannels channels;
     private final NodeToController active;
     private final Supplier<MetadataPosition> seen;
+    private final Hazards hazards;
     private final Path scratchFile;
     private final EventLoop loop;
     private final Time time;
     private final FaultHandler faults;
 
     private @Nullable MetadataFetcher fetcher;
+    private Hazards fetchHazards = new Hazards();
     private boolean asking;
     private long nextTryNanos = Long.MIN_VALUE;
     private long pauseNanos = FIRST_PAUSE_NANOS;
@@ -84,6 +89,7 @@ final class QuorumObserver implements AutoCloseable {
             ControllerChannels channels,
             NodeToController active,
             Supplier<MetadataPosition> seen,
+            Hazards hazards,
             Time time,
             FaultHandler faults) {
         this.config = config;
@@ -93,6 +99,7 @@ final class QuorumObserver implements AutoCloseable {
         this.channels = channels;
         this.active = active;
         this.seen = seen;
+        this.hazards = hazards;
         this.scratchFile = config.directory().resolve("fetched.snapshot");
         this.time = time;
         this.faults = faults;
@@ -125,7 +132,19 @@ final class QuorumObserver implements AutoCloseable {
             stopFetching();
             pauseNanos = FIRST_PAUSE_NANOS;
         }
+        reportRefusals();
         loop.schedule(time.nanoseconds() + TICK_NANOS, this::tick);
+    }
+
+    /// Under a subject of its own: the node's fetcher may be served by this controller, and then clears its hazards.
+    private void reportRefusals() {
+        for (Hazard kind : List.of(Hazard.STALE_METADATA, Hazard.FOREIGN_METADATA)) {
+            fetchHazards.all().stream()
+                    .filter(raised -> raised.kind() == kind)
+                    .findFirst()
+                    .ifPresentOrElse(
+                            raised -> hazards.raise(kind, SUBJECT, raised.text()), () -> hazards.clear(kind, SUBJECT));
+        }
     }
 
     private void observe() {
@@ -133,7 +152,6 @@ final class QuorumObserver implements AutoCloseable {
         if (current == null) {
             var fetching = new ThreadEventLoop("metadata-observer-" + config.nodeId(), time, faults);
             var loader = new MetadataLoader(fetching, time, faults, List.of(new ToQuorum()));
-            // The node's own fetcher reports the hazards.
             current = new MetadataFetcher(
                     config.nodeId(),
                     clusterId,
@@ -144,7 +162,7 @@ final class QuorumObserver implements AutoCloseable {
                     fetching,
                     time,
                     seen,
-                    new Hazards());
+                    fetchHazards);
             fetcher = current;
             current.start();
         }
@@ -168,6 +186,7 @@ final class QuorumObserver implements AutoCloseable {
         fetcher = null;
         if (current != null) {
             current.close();
+            fetchHazards = new Hazards();
         }
     }
 
