@@ -92,6 +92,11 @@ class DecidedTransactionsIT {
                 }
                 Await.pass(Duration.ofSeconds(17));
                 follower.start();
+                // The retrying producers leave little processor time for a start.
+                cluster.await(
+                        "the follower is in the ISR again",
+                        Duration.ofMinutes(3),
+                        () -> cluster.view().underMinIsr("__transaction_state", 2) == 0);
 
                 var ids = producers.keySet().stream()
                         .filter(id -> id.startsWith("txn-"))
