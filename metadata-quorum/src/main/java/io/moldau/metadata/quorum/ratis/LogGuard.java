@@ -73,9 +73,21 @@ final class LogGuard {
         MetadataProvenance leaders = RaftStamp.provenance(request);
         // What an observer has fetched beyond the snapshot is not replaced.
         if (lastCommitted.highestOffset() <= snapshot.getIndex() && history.mayLack(lastCommitted, leaders)) {
-            truncated.keepAll(log, request.getLeaderTerm());
+            keepAll(request.getLeaderTerm());
         } else if (history.lacks(last) || history.mayLack(last, leaders)) {
             keepUncommitted(request.getLeaderTerm());
+        }
+    }
+
+    private void keepAll(long leaderTerm) throws IOException {
+        try {
+            truncated.keepAll(log, leaderTerm);
+        } catch (IOException e) {
+            hazards.raise(
+                    Hazard.STALE_METADATA,
+                    SUBJECT,
+                    "The leader's snapshot may lack committed metadata. " + e.getMessage());
+            throw e;
         }
     }
 

@@ -49,14 +49,14 @@ final class TruncatedEntries {
         long needed = 2L * bytes.size() + LOG_BYTES;
         DurableDirectories.create(folder);
         if (Files.getFileStore(folder).getUsableSpace() < needed) {
-            throw new IOException("This controller must copy its metadata to " + folder + " before it installs the"
+            throw new IOException("The follower must copy its metadata to " + folder + " before it installs the"
                     + " leader's snapshot, which needs " + needed + " free bytes. Free disk space there.");
         }
         store(file, bytes);
         LOG.warn(
-                "The leader's snapshot may lack committed metadata: either controllers were restored from older"
-                        + " copies, or a clock was set back. This controller's metadata is kept copy={}",
-                file);
+                "Timestamps do not confirm that the leader's snapshot has all committed metadata, so a copy is kept."
+                        + " This is harmless unless controllers were restored from older copies folder={}",
+                folder);
     }
 
     /// Durable on return.
