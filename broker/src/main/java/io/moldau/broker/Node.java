@@ -25,11 +25,13 @@ import io.moldau.broker.share.ShareGroupState;
 import io.moldau.broker.task.Closings;
 import io.moldau.common.Endpoint;
 import io.moldau.common.Uuid;
+import io.moldau.common.hazard.Hazards;
 import io.moldau.common.memory.MemoryBudget;
 import io.moldau.common.memory.MemoryUse;
 import io.moldau.common.os.SystemError;
 import io.moldau.log.dir.LogDirs;
 import io.moldau.log.space.DirectorySpace;
+import io.moldau.metadata.image.MetadataPosition;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,6 +43,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -165,7 +168,9 @@ public final class Node implements AutoCloseable {
         }
         if (controller != null && config.voters().isEmpty()) {
             // As long as this controller is no voter it must not ask itself.
-            controller.follow(closings.opened("connections of a controller that is no voter", others(base)), seen);
+            controller.follow(
+                    closings.opened("connections of a controller that is no voter", others(base, seen::position)),
+                    seen);
         }
         if (known == null) {
             Uuid found = identity.find(base.peers().controllers(), services.time(), base.timer());
@@ -224,7 +229,7 @@ public final class Node implements AutoCloseable {
     }
 
     /// The controllers in other processes.
-    private Controllers others(NodeBase base) {
+    private Controllers others(NodeBase base, Supplier<MetadataPosition> seen) {
         var others = new Controllers(
                 null,
                 List.of(),
@@ -232,13 +237,15 @@ public final class Node implements AutoCloseable {
                 base.peers().controllers(),
                 services.time(),
                 base.timer(),
-                services.random());
+                services.random(),
+                seen,
+                new Hazards());
         others.alsoTryThoseOf(base.controllers());
         return others;
     }
 
     private void requireFreeId(NodeBase base) {
-        try (Controllers others = others(base)) {
+        try (Controllers others = others(base, () -> MetadataPosition.NONE)) {
             NodeIdCheck.run(config.nodeId(), others.active(), services.time(), base.timer())
                     .join()
                     .ifPresent(refusal -> {

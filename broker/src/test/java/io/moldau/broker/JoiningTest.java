@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.config.NodeConfig;
+import io.moldau.broker.lifecycle.PositionFile;
 import io.moldau.common.FaultHandler;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.metadata.image.ControllerRegistration;
@@ -144,16 +145,25 @@ class JoiningTest {
                 createTopic("other-" + i);
             }
 
-            Node second = cluster.begin(2);
+            assertThatVoterRefuses(cluster);
 
-            var quorum = Objects.requireNonNull(second.view().quorum().get());
-            Await.until(
-                    "the observer's refusal",
-                    () -> cluster.hazards(2).all().stream()
-                            .anyMatch(it -> it.kind() == Hazard.STALE_METADATA
-                                    && it.subject().equals("quorum observer")));
-            assertThat(quorum.applied().image().topics().topic("other-0")).isNull();
+            // As with a separate metadata disk beside a new data disk. Only a voter opens its log at a start.
+            cluster.stop(2);
+            Files.delete(data.resolve("node-2").resolve(PositionFile.NAME));
+            assertThatVoterRefuses(cluster);
         }
+    }
+
+    private static void assertThatVoterRefuses(TestCluster cluster) {
+        Node second = cluster.begin(2);
+
+        var quorum = Objects.requireNonNull(second.view().quorum().get());
+        Await.until(
+                "the observer's refusal",
+                () -> cluster.hazards(2).all().stream()
+                        .anyMatch(it -> it.kind() == Hazard.STALE_METADATA
+                                && it.subject().equals("quorum observer")));
+        assertThat(quorum.applied().image().topics().topic("other-0")).isNull();
     }
 
     private void createTopic(String name) throws Exception {

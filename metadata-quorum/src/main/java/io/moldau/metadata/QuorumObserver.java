@@ -138,12 +138,15 @@ final class QuorumObserver implements AutoCloseable {
 
     /// Under a subject of its own: the node's fetcher may be served by this controller, and then clears its hazards.
     private void reportRefusals() {
+        String remedy = " To accept it, also move " + config.directory() + " aside and keep it. If this controller"
+                + " belongs to an intact majority, stop the restored one and restart this one.";
         for (Hazard kind : List.of(Hazard.STALE_METADATA, Hazard.FOREIGN_METADATA)) {
             fetchHazards.all().stream()
                     .filter(raised -> raised.kind() == kind)
                     .findFirst()
                     .ifPresentOrElse(
-                            raised -> hazards.raise(kind, SUBJECT, raised.text()), () -> hazards.clear(kind, SUBJECT));
+                            raised -> hazards.raise(kind, SUBJECT, raised.text() + remedy),
+                            () -> hazards.clear(kind, SUBJECT));
         }
     }
 
@@ -161,7 +164,7 @@ final class QuorumObserver implements AutoCloseable {
                     scratchFile,
                     fetching,
                     time,
-                    seen,
+                    this::requiredPosition,
                     fetchHazards);
             fetcher = current;
             current.start();
@@ -170,6 +173,9 @@ final class QuorumObserver implements AutoCloseable {
         quorum.observed(
                 silent ? -1 : current.leaderId(),
                 quorum.applied().image().provenance().epoch());
+        if (current.leaderId() >= 0 && current.whenCaughtUp().isDone()) {
+            quorum.confirmRemoval();
+        }
         if (config.autoJoin()
                 && !leaving
                 && !quorum.isDismissed()
@@ -179,6 +185,13 @@ final class QuorumObserver implements AutoCloseable {
                 && (nextTryNanos == Long.MIN_VALUE || time.nanoseconds() - nextTryNanos >= 0)) {
             join();
         }
+    }
+
+    /// The node's position is in its log directories, which can be empty beside an intact metadata log. Any thread.
+    private MetadataPosition requiredPosition() {
+        MetadataPosition ofNode = seen.get();
+        MetadataPosition ofLog = quorum.committedAsVoter();
+        return ofLog.offset() > ofNode.offset() ? ofLog : ofNode;
     }
 
     private void stopFetching() {

@@ -8,6 +8,7 @@ import io.moldau.common.hazard.Hazards;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.image.ControllerRegistration;
 import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.MetadataPosition;
 import io.moldau.metadata.quorum.Applied;
 import io.moldau.metadata.quorum.AppliedMetadata;
 import io.moldau.metadata.quorum.LogRange;
@@ -120,6 +121,8 @@ public final class RatisQuorum implements MetadataQuorum {
 
     /// A leader has removed this voter while it ran, and has not invited it since.
     private volatile boolean dismissed;
+
+    private volatile MetadataPosition committedAsVoter = MetadataPosition.NONE;
 
     private final CompletableFuture<Void> retired = new CompletableFuture<>();
 
@@ -565,6 +568,20 @@ public final class RatisQuorum implements MetadataQuorum {
         return !member.isVoter();
     }
 
+    /// What the log had committed when this controller concluded that it was removed; otherwise none.
+    public MetadataPosition committedAsVoter() {
+        return committedAsVoter;
+    }
+
+    /// An observer has accepted the metadata of a quorum with a leader.
+    public void confirmRemoval() {
+        inMaintenance(() -> {
+            if (retired.isDone() && member.server == null && !member.closing && directory.isVoter()) {
+                storeRemoval();
+            }
+        });
+    }
+
     /// What an observer learned from those it fetches from.
     public void observed(int leaderId, int epoch) {
         reads.observed(leaderId, epoch);
@@ -667,14 +684,22 @@ public final class RatisQuorum implements MetadataQuorum {
     }
 
     /// A voter that was removed while it was down lacks committed entries, so it may not stand for election, which is
-    /// how Ratis would find out.
-    private boolean missedItsRemoval() {
+    /// how Ratis would find out. A leader that was restored from before this voter joined looks the same, so the
+    /// removal is stored only when a leader's metadata has been accepted.
+    private boolean stepsAsideAsRemoved() {
+        GuardedServer serving = member.serving;
         try {
-            return !config.fixed()
-                    && !invited
-                    && directory.isVoter()
-                    && !reads.hasLeader()
-                    && admission.isRemoved(reads.memberState());
+            if (serving == null
+                    || config.fixed()
+                    || invited
+                    || !directory.isVoter()
+                    || reads.hasLeader()
+                    || !admission.isRemoved(reads.memberState())) {
+                return false;
+            }
+            committedAsVoter = serving.log().committedPosition();
+            closeLog();
+            return true;
         } catch (IOException e) {
             LOG.warn("the metadata log cannot be read", e);
             return false;
@@ -734,6 +759,19 @@ public final class RatisQuorum implements MetadataQuorum {
     /// This node is no voter any more. What it has applied stays, and goes on by fetching; its log stays too, for the
     /// case that it becomes a voter again.
     private void retire() {
+        storeRemoval();
+        closeLog();
+    }
+
+    private void storeRemoval() {
+        try {
+            directory.markVoter(false);
+        } catch (IOException e) {
+            faults.handle("storing that this node is not a voter", e);
+        }
+    }
+
+    private void closeLog() {
         RaftServer current = member.server;
         RatisStateMachine machine = member.stateMachine;
         member.server = null;
@@ -742,11 +780,6 @@ public final class RatisQuorum implements MetadataQuorum {
         member.stateMachine = null;
         if (machine != null) {
             machine.closing();
-        }
-        try {
-            directory.markVoter(false);
-        } catch (IOException e) {
-            faults.handle("storing that this node is not a voter", e);
         }
         if (current != null) {
             LOG.info("this controller is no longer a voter: {}", member.selfId);
@@ -828,8 +861,7 @@ public final class RatisQuorum implements MetadataQuorum {
                 return;
             }
         }
-        if (missedItsRemoval()) {
-            retire();
+        if (stepsAsideAsRemoved()) {
             return;
         }
         if (!commitMarking.advance()) {
