@@ -23,14 +23,6 @@ final class DurableFiles {
                 channel.write(content);
             }
             channel.force(true);
-        } catch (IOException e) {
-            // On a full disk, a partial file takes the space that the log needs.
-            try {
-                Files.deleteIfExists(temporary);
-            } catch (IOException another) {
-                e.addSuppressed(another);
-            }
-            throw e;
         }
         rename(temporary, file);
     }
