@@ -751,6 +751,9 @@ public final class RatisQuorum implements MetadataQuorum {
                     new IllegalStateException(
                             "Ratis closed the metadata group by itself: an entry could not be applied,"
                                     + " or the JVM was paused for very long"));
+        } else if (member.isVoter()) {
+            // Only a leader's response to a vote request says that it was removed, and that leader may be restored.
+            closeLog();
         } else {
             retire();
         }
