@@ -147,9 +147,11 @@ class JoiningTest {
 
             assertThatVoterRefuses(cluster);
 
-            // As with a separate metadata disk beside a new data disk. Only a voter opens its log at a start.
+            // As with a separate metadata disk beside a new data disk, which takes the restored position.
             cluster.stop(2);
-            Files.delete(data.resolve("node-2").resolve(PositionFile.NAME));
+            Files.write(
+                    data.resolve("node-2").resolve(PositionFile.NAME),
+                    Files.readAllBytes(data.resolve("node-1").resolve(PositionFile.NAME)));
             assertThatVoterRefuses(cluster);
         }
     }

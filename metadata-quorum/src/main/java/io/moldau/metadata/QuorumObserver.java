@@ -187,11 +187,13 @@ final class QuorumObserver implements AutoCloseable {
         }
     }
 
-    /// The node's position is in its log directories, which can be empty beside an intact metadata log. Any thread.
+    /// A node with empty log directories takes the position of any metadata, also beside an intact metadata log. Any
+    /// thread.
     private MetadataPosition requiredPosition() {
         MetadataPosition ofNode = seen.get();
         MetadataPosition ofLog = quorum.committedAsVoter();
-        return ofLog.offset() > ofNode.offset() ? ofLog : ofNode;
+        boolean impliesLog = ofNode.activationId().equals(ofLog.activationId()) && ofNode.offset() > ofLog.offset();
+        return ofLog.isNone() || impliesLog ? ofNode : ofLog;
     }
 
     private void stopFetching() {

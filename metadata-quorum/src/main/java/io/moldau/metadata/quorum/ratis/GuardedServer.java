@@ -1,6 +1,7 @@
 package io.moldau.metadata.quorum.ratis;
 
 import io.moldau.common.Uuid;
+import io.moldau.metadata.image.MetadataPosition;
 import io.moldau.metadata.quorum.AppliedMetadata;
 import io.moldau.metadata.quorum.Voter;
 import io.moldau.metadata.quorum.admission.Admission;
@@ -38,6 +39,7 @@ final class GuardedServer {
     private final RaftNames names;
     private final VoteSealing votes;
     private final LogWrites writes = new LogWrites();
+    private volatile MetadataPosition committedAtShutdown = MetadataPosition.NONE;
 
     GuardedServer(
             RaftServer.Division division,
@@ -61,6 +63,16 @@ final class GuardedServer {
 
     LogGuard guard() {
         return guard;
+    }
+
+    /// A leader does not list this voter, so Ratis is about to close the log, which cannot be read afterwards.
+    void beforeShutdown() throws IOException {
+        committedAtShutdown = log.committedPosition();
+    }
+
+    /// None before [#beforeShutdown].
+    MetadataPosition committedAtShutdown() {
+        return committedAtShutdown;
     }
 
     // ---- What this voter sends.

@@ -568,7 +568,7 @@ public final class RatisQuorum implements MetadataQuorum {
         return !member.isVoter();
     }
 
-    /// What the log had committed when this controller concluded that it was removed; otherwise none.
+    /// What the log had committed when this controller concluded that it was removed; none once that is stored.
     public MetadataPosition committedAsVoter() {
         return committedAsVoter;
     }
@@ -751,8 +751,9 @@ public final class RatisQuorum implements MetadataQuorum {
                     new IllegalStateException(
                             "Ratis closed the metadata group by itself: an entry could not be applied,"
                                     + " or the JVM was paused for very long"));
-        } else if (member.isVoter()) {
+        } else if (member.isVoter() && member.serving instanceof GuardedServer closed) {
             // Only a leader's response to a vote request says that it was removed, and that leader may be restored.
+            committedAsVoter = closed.committedAtShutdown();
             closeLog();
         } else {
             retire();
@@ -767,6 +768,7 @@ public final class RatisQuorum implements MetadataQuorum {
     }
 
     private void storeRemoval() {
+        committedAsVoter = MetadataPosition.NONE;
         try {
             directory.markVoter(false);
         } catch (IOException e) {

@@ -65,12 +65,16 @@ final class TransportRpc implements RaftServerRpc {
 
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-        return await(send(
+        RequestVoteReplyProto reply = await(send(
                 request.getServerRequest(),
                 RaftMessage.VOTE,
                 () -> guarded().stamped(request),
                 RequestVoteReplyProto.parser(),
                 TIMEOUT_MS));
+        if (reply.getShouldShutdown()) {
+            guarded().beforeShutdown();
+        }
+        return reply;
     }
 
     /// Leaves the sending to [LeaderHandover]. Ratis only logs the response; and after an immediate exception it would
