@@ -18,6 +18,8 @@ public record SpaceMarks(long shortBytes, long fullBytes, long reserveBytes) {
     private static final long MOST_FULL = 1024 * MIB;
     private static final long MOST_RESERVE = 8 * MIB;
     private static final long START_BYTES = 256 << 10;
+    // Enough for over 100,000 logs. The configured reserve can exceed the disk.
+    private static final long MAX_START_BYTES = 64 * MIB;
     // A start writes the directory's checkpoint again. This covers a log with the longest topic name.
     private static final long START_BYTES_PER_LOG = 512;
     // A stop has the journal and a new checkpoint at the same time, and each names every log.
@@ -61,7 +63,7 @@ public record SpaceMarks(long shortBytes, long fullBytes, long reserveBytes) {
 
     /// The reserve's last part, and the stop's share beside it. Bounded, because the stop writes it to find out.
     long wantedAtStop() {
-        return reserveBytes / 4 + Math.min(reserveBytes / 4, MOST_RESERVE);
+        return Math.min(reserveBytes / 4, MAX_START_BYTES) + Math.min(reserveBytes / 4, MOST_RESERVE);
     }
 
     /// How much of the available space a stop keeps for the next start. Only a clean stop keeps replicas eligible after

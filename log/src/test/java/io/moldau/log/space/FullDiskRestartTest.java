@@ -74,6 +74,17 @@ class FullDiskRestartTest {
     }
 
     @Test
+    void aStopDoesNotFillTheDiskForAReserveThatExceedsIt() throws IOException {
+        append(1);
+        leaveFree(100 << 20);
+        fixture.log().space().look(new MarkSettings(-1, -1, Long.MAX_VALUE), 0);
+
+        fixture.dirs().close();
+
+        assertThat(storage.size(DIRECTORY.resolve(SpaceReserve.LAST_FILE_NAME))).isBetween(1L, 64L << 20);
+    }
+
+    @Test
     void everyStopLeavesSpaceForTheNextStart() {
         append(BATCHES);
         fillAllButTheLastReserve(0);
