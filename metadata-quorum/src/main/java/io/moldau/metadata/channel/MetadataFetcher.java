@@ -142,7 +142,7 @@ public final class MetadataFetcher implements AutoCloseable {
         return nextIndex - 1;
     }
 
-    /// The active controller's node as the last answer said, or -1.
+    /// The active controller's node in the last accepted response, or -1.
     public int leaderId() {
         return leaderId;
     }
@@ -211,7 +211,6 @@ public final class MetadataFetcher implements AutoCloseable {
             retry(channel, FetchHazards.cause(response));
             return;
         }
-        leaderId = response.getLeaderId();
         if (response.getErrorCode() != 0) {
             retry(channel, Errors.forCode((short) response.getErrorCode()) + ": " + response.getErrorMessage());
             return;
@@ -224,6 +223,8 @@ public final class MetadataFetcher implements AutoCloseable {
                             + position.offset());
             return;
         }
+        // Not earlier: a controller that is behind may follow a leader with another history.
+        leaderId = response.getLeaderId();
         if (response.getAppliedIndex() >= 0) {
             hazards.accepted();
         } else {

@@ -44,7 +44,8 @@ final class Peers {
         this.transport = transport;
     }
 
-    /// The last word of each controller of this cluster, also of those that have been silent since.
+    /// The last word of each controller of this cluster, also of those that have been silent since, except leaders
+    /// that do not list this voter.
     Collection<ControllerStatus> latest() {
         return latest.values();
     }
@@ -99,6 +100,11 @@ final class Peers {
     }
 
     void learn(Survey survey, ControllerStatus own) {
+        // A leader without this voter may have been restored. Once it is stopped, it must not prevent elections.
+        latest.values()
+                .removeIf(status -> !own.getKey().isEmpty()
+                        && MembershipRules.leadsWithout(status, own.getKey())
+                        && !hasResponded(status, survey));
         for (PeerAddress address : survey.absent()) {
             hints.remove(address);
             confirmed.values().removeIf(found -> PeerAddress.of(found).equals(address));
@@ -121,6 +127,11 @@ final class Peers {
                 confirmed.put(status.getKey(), status.getController());
             }
         }
+    }
+
+    private static boolean hasResponded(ControllerStatus earlier, Survey survey) {
+        return survey.statuses().values().stream()
+                .anyMatch(status -> status.getKey().equals(earlier.getKey()));
     }
 
     private boolean hasMoved(ControllerStatus status) {

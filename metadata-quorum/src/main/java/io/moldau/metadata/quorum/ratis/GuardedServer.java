@@ -67,7 +67,7 @@ final class GuardedServer {
 
     /// A leader does not list this voter, so Ratis is about to close the log, which cannot be read afterwards.
     void beforeShutdown() throws IOException {
-        committedAtShutdown = log.committedPosition();
+        committedAtShutdown = guard.beforeRemoval();
     }
 
     /// None before [#beforeShutdown].

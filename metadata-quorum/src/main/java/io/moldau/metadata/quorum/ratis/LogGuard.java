@@ -3,6 +3,7 @@ package io.moldau.metadata.quorum.ratis;
 import io.moldau.common.Uuid;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.common.hazard.Hazards;
+import io.moldau.metadata.image.MetadataPosition;
 import io.moldau.metadata.image.MetadataProvenance;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -89,6 +90,19 @@ final class LogGuard {
                     "The leader's snapshot may lack committed metadata. " + e.getMessage());
             throw e;
         }
+    }
+
+    /// What any metadata that continues this log contains; none if that is unknown. If the last batch is purged, older
+    /// metadata can contain that position too, so a copy is kept.
+    MetadataPosition beforeRemoval() throws IOException {
+        LeaderHistory.Batch last = log.batches().lastBatchUpTo(log.committed().getIndex());
+        if (last.activationId().equals(Uuid.ZERO)) {
+            return MetadataPosition.NONE;
+        }
+        if (last.lowestOffset() < last.highestOffset()) {
+            truncated.keepAll(log, log.currentTerm());
+        }
+        return new MetadataPosition(log.committedIncarnation(), last.activationId(), 0, last.lowestOffset());
     }
 
     /// Copies the entries beyond the known commit aside, before a snapshot replaces them.

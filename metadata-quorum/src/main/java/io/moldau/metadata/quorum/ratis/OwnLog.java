@@ -1,7 +1,6 @@
 package io.moldau.metadata.quorum.ratis;
 
 import io.moldau.common.Uuid;
-import io.moldau.metadata.image.MetadataPosition;
 import io.moldau.metadata.quorum.AppliedMetadata;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
@@ -92,14 +91,6 @@ final class OwnLog {
     /// Removes this entry and all later ones, durably. Only a follower may, and not beside an append.
     void truncate(long index) throws IOException {
         IOUtils.getFromFuture(division.getRaftLog().truncate(index), () -> "truncating the metadata log at " + index);
-    }
-
-    /// What any metadata that continues this log contains; none if that is unknown.
-    MetadataPosition committedPosition() throws IOException {
-        LeaderHistory.Batch last = batches.lastBatchUpTo(committed().getIndex());
-        return last.activationId().equals(Uuid.ZERO)
-                ? MetadataPosition.NONE
-                : new MetadataPosition(committedIncarnation(), last.activationId(), 0, last.lowestOffset());
     }
 
     AppliedMetadata.Position position() {

@@ -122,7 +122,7 @@ public final class RatisQuorum implements MetadataQuorum {
     /// A leader has removed this voter while it ran, and has not invited it since.
     private volatile boolean dismissed;
 
-    private volatile MetadataPosition committedAsVoter = MetadataPosition.NONE;
+    private volatile @Nullable UnconfirmedRemoval removal;
 
     private final CompletableFuture<Void> retired = new CompletableFuture<>();
 
@@ -423,6 +423,11 @@ public final class RatisQuorum implements MetadataQuorum {
 
     private void open(QuorumListener toTell) throws IOException {
         opened = true;
+        // Also when the log is opened again, a concurrent close either is seen here or waits for this thread.
+        whole = false;
+        if (member.closing) {
+            return;
+        }
         var machine = new RatisStateMachine(
                 applied,
                 snapshots,
@@ -570,7 +575,7 @@ public final class RatisQuorum implements MetadataQuorum {
 
     /// What the log had committed when this controller concluded that it was removed; none once that is stored.
     public MetadataPosition committedAsVoter() {
-        return committedAsVoter;
+        return removal instanceof UnconfirmedRemoval open ? open.committed() : MetadataPosition.NONE;
     }
 
     /// An observer has accepted the metadata of a quorum with a leader.
@@ -684,8 +689,7 @@ public final class RatisQuorum implements MetadataQuorum {
     }
 
     /// A voter that was removed while it was down lacks committed entries, so it may not stand for election, which is
-    /// how Ratis would find out. A leader that was restored from before this voter joined looks the same, so the
-    /// removal is stored only when a leader's metadata has been accepted.
+    /// how Ratis would find out.
     private boolean stepsAsideAsRemoved() {
         GuardedServer serving = member.serving;
         try {
@@ -697,12 +701,25 @@ public final class RatisQuorum implements MetadataQuorum {
                     || !admission.isRemoved(reads.memberState())) {
                 return false;
             }
-            committedAsVoter = serving.log().committedPosition();
+            removal = new UnconfirmedRemoval(serving.guard().beforeRemoval(), time.nanoseconds());
             closeLog();
             return true;
         } catch (IOException e) {
-            LOG.warn("the metadata log cannot be read", e);
+            LOG.warn("Could not check whether this voter was removed cause=\"{}\"", e.getMessage());
             return false;
+        }
+    }
+
+    private void reopenIfExpired(UnconfirmedRemoval unconfirmed) {
+        try {
+            if (reads.hasLeader() || admission.isRemoved(reads.memberState())) {
+                removal = unconfirmed.reportedAt(time.nanoseconds());
+            } else if (unconfirmed.hasExpired(time.nanoseconds())) {
+                LOG.info("No leader confirms this voter's removal, so it opens its log again voter={}", member.selfId);
+                open(Objects.requireNonNull(listener));
+            }
+        } catch (IOException e) {
+            faults.handle("opening the metadata log", e);
         }
     }
 
@@ -753,7 +770,7 @@ public final class RatisQuorum implements MetadataQuorum {
                                     + " or the JVM was paused for very long"));
         } else if (member.isVoter() && member.serving instanceof GuardedServer closed) {
             // Only a leader's response to a vote request says that it was removed, and that leader may be restored.
-            committedAsVoter = closed.committedAtShutdown();
+            removal = new UnconfirmedRemoval(closed.committedAtShutdown(), time.nanoseconds());
             closeLog();
         } else {
             retire();
@@ -768,7 +785,7 @@ public final class RatisQuorum implements MetadataQuorum {
     }
 
     private void storeRemoval() {
-        committedAsVoter = MetadataPosition.NONE;
+        removal = null;
         try {
             directory.markVoter(false);
         } catch (IOException e) {
@@ -848,6 +865,9 @@ public final class RatisQuorum implements MetadataQuorum {
     private void maintain() {
         if (!member.closing) {
             raiseStamp();
+            if (member.server == null && removal instanceof UnconfirmedRemoval unconfirmed) {
+                reopenIfExpired(unconfirmed);
+            }
         }
         RaftServer.Division own = member.division;
         RatisStateMachine machine = member.stateMachine;

@@ -54,7 +54,7 @@ final class TruncatedEntries {
         }
         store(file, bytes);
         LOG.warn(
-                "Timestamps do not confirm that the leader's snapshot has all committed metadata, so a copy is kept."
+                "Nothing confirms that the leader has all committed metadata, so a copy is kept."
                         + " This is harmless unless controllers were restored from older copies folder={}",
                 folder);
     }

@@ -1,0 +1,114 @@
+package io.moldau.metadata.quorum.ratis;
+
+import static io.moldau.metadata.quorum.ratis.OperatedQuorum.IDS;
+import static io.moldau.metadata.quorum.ratis.OperatedQuorum.holds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.common.MoldauVersion;
+import io.moldau.metadata.quorum.transport.RaftMessage;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Voter 1 is restored from when it was the only one, so the others appear to have been removed.
+@RunsIn(Part.CI)
+class RestoredFounderTest {
+
+    private static final List<Integer> FOUNDER = List.of(1);
+    private static final List<Integer> OTHERS = List.of(2, 3);
+
+    private OperatedQuorum quorum;
+
+    @BeforeEach
+    void backUpAndGrow(@TempDir Path root) throws Exception {
+        quorum = new OperatedQuorum(
+                        root,
+                        Map.of("raft.server.log.purge.gap", "1", "raft.server.log.purge.preservation.log.num", "0"))
+                .foundAt(MoldauVersion.LEVEL_2);
+        quorum.founded().convertToDynamic();
+        for (int id : OTHERS) {
+            quorum.remove(id);
+            quorum.await("the removal", quorum.member(id).quorum::isObserver);
+        }
+        quorum.stop(FOUNDER);
+        quorum.backUp(1);
+        quorum.startDynamic(1);
+        quorum.write("alone");
+        for (int id : OTHERS) {
+            quorum.add(id);
+        }
+        quorum.write("young");
+        quorum.awaitEverywhere("young");
+    }
+
+    @AfterEach
+    void close() {
+        quorum.close();
+        assertThat(quorum.faults.faults()).isEmpty();
+    }
+
+    @Test
+    void theMajorityElectsALeaderOnceTheRestoredVoterStops() throws Exception {
+        restoreWithLaterTerm();
+        // Otherwise they could elect each other before they hear of voter 1.
+        quorum.network.fail(message -> message.kind() == RaftMessage.VOTE);
+        for (int id : OTHERS) {
+            startUntilItClosesItsLog(id);
+        }
+
+        quorum.stop(FOUNDER);
+        quorum.network.heal();
+
+        quorum.write("elected");
+        quorum.awaitEverywhere("elected");
+        assertThat(quorum.running()).allMatch(member -> member.has("young") && !member.has("restored"));
+    }
+
+    @Test
+    void aVoterThatHasPurgedItsLastBatchKeepsACopy() throws Exception {
+        long young = quorum.member(2).quorum.applied().image().offset();
+        // A new term closes the segment, and only closed ones are purged.
+        quorum.stop(IDS);
+        for (int id : IDS) {
+            quorum.startDynamic(id);
+        }
+        long term = quorum.awaitLeader().quorum.state().epoch();
+        var second = quorum.member(2);
+        quorum.await("the new term", () -> second.quorum.applied().position().term() >= term);
+        second.quorum.takeSnapshot().get();
+        var log = second.log();
+        quorum.await("the log to be purged", () -> log.getStartIndex() > young);
+        restoreWithLaterTerm();
+
+        startUntilItClosesItsLog(2);
+
+        assertThat(holds(quorum.directory(2).resolve(TruncatedEntries.FOLDER), "young"))
+                .isTrue();
+    }
+
+    private void restoreWithLaterTerm() throws Exception {
+        int term = quorum.awaitLeader().quorum.state().epoch();
+        // No election may raise the term while they stop.
+        quorum.network.fail(message -> message.kind() == RaftMessage.VOTE);
+        quorum.stop(IDS);
+        quorum.network.heal();
+        quorum.restore(1);
+        do {
+            quorum.stop(FOUNDER);
+            quorum.startDynamic(1);
+            quorum.write("restored");
+        } while (quorum.awaitLeader().quorum.state().epoch() <= term + 1);
+    }
+
+    private void startUntilItClosesItsLog(int id) throws Exception {
+        quorum.startDynamic(id);
+        quorum.await(
+                "voter " + id + " to close its log", quorum.member(id).quorum.whenRetired()::isDone);
+    }
+}
