@@ -173,7 +173,7 @@ final class QuorumObserver implements AutoCloseable {
         quorum.observed(
                 silent ? -1 : current.leaderId(),
                 quorum.applied().image().provenance().epoch());
-        if (current.leaderId() >= 0 && current.whenCaughtUp().isDone()) {
+        if (current.isKnownAsNonVoter() && current.whenCaughtUp().isDone()) {
             quorum.confirmRemoval();
         }
         if (config.autoJoin()

@@ -56,6 +56,7 @@ public final class MetadataFetcher implements AutoCloseable {
     private final CompletableFuture<Void> caughtUp = new CompletableFuture<>();
     private volatile long nextIndex;
     private volatile int leaderId = -1;
+    private volatile boolean knownAsNonVoter;
     private volatile long knownIndex = -1;
     private volatile long heardNanos;
     // Event loop
@@ -147,6 +148,11 @@ public final class MetadataFetcher implements AutoCloseable {
         return leaderId;
     }
 
+    /// Whether the last accepted response came from a quorum that has a leader and does not list this node.
+    public boolean isKnownAsNonVoter() {
+        return knownAsNonVoter;
+    }
+
     /// How this node follows.
     ///
     /// @param entriesBehind entries a controller had applied when it answered last, and this node has not
@@ -225,6 +231,9 @@ public final class MetadataFetcher implements AutoCloseable {
         }
         // Not earlier: a controller that is behind may follow a leader with another history.
         leaderId = response.getLeaderId();
+        knownAsNonVoter = leaderId >= 0
+                && response.getVotersCount() > 0
+                && !response.getVotersList().contains(brokerId);
         if (response.getAppliedIndex() >= 0) {
             hazards.accepted();
         } else {

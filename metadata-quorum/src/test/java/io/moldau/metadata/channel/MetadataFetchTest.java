@@ -40,6 +40,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Brokers that follow the log of a simulated quorum.
 class MetadataFetchTest {
@@ -462,6 +464,27 @@ class MetadataFetchTest {
         runAll();
 
         assertThat(channel.lastSeen).isEqualTo(loaded);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "5, true"})
+    void aLeaderAloneDoesNotShowThatAFollowerIsNoVoter(int nodeId, boolean nonVoter) {
+        bootstrap();
+        ManualEventLoop loop = loop();
+        var fetcher = new MetadataFetcher(
+                nodeId,
+                TestImages.CLUSTER,
+                ControllerChannels.only(new Channel(service(0))),
+                new MetadataLoader(loop, time, faults, List.of()),
+                scratch.resolve("snapshot"),
+                loop,
+                time);
+
+        fetcher.start();
+        runAll();
+
+        assertThat(fetcher.leaderId()).isZero();
+        assertThat(fetcher.isKnownAsNonVoter()).isEqualTo(nonVoter);
     }
 
     @Test

@@ -14,13 +14,10 @@ final class MembershipRules {
     /// nothing: it may have been added since.
     static boolean isRemoved(MemberState own, Collection<ControllerStatus> others) {
         return others.stream()
-                .anyMatch(other -> leadsWithout(other, own.key())
+                .anyMatch(other -> other.getVotersSettled()
+                        && !other.getVotersList().contains(own.key())
                         && AdmissionRules.mayShareHistory(other, own.incarnation())
                         && new LogPosition(other.getCommittedTerm(), other.getCommittedIndex()).reaches(own.last()));
-    }
-
-    static boolean leadsWithout(ControllerStatus status, String key) {
-        return status.getVotersSettled() && !status.getVotersList().contains(key);
     }
 
     /// Whether the two differ only in that one has dropped `controller.quorum.voters`, as during the rolling restart

@@ -44,8 +44,8 @@ final class Peers {
         this.transport = transport;
     }
 
-    /// The last word of each controller of this cluster, also of those that have been silent since, except leaders
-    /// that do not list this voter.
+    /// The last word of each controller of this cluster, also of those that have been silent since, except voters
+    /// that do not list this one.
     Collection<ControllerStatus> latest() {
         return latest.values();
     }
@@ -100,11 +100,8 @@ final class Peers {
     }
 
     void learn(Survey survey, ControllerStatus own) {
-        // A leader without this voter may have been restored. Once it is stopped, it must not prevent elections.
-        latest.values()
-                .removeIf(status -> !own.getKey().isEmpty()
-                        && MembershipRules.leadsWithout(status, own.getKey())
-                        && !hasResponded(status, survey));
+        // Such a voter may have been restored from before this one joined. Once stopped, it must not prevent elections.
+        latest.values().removeIf(status -> omits(status, own.getKey()) && !hasResponded(status, survey));
         for (PeerAddress address : survey.absent()) {
             hints.remove(address);
             confirmed.values().removeIf(found -> PeerAddress.of(found).equals(address));
@@ -127,6 +124,12 @@ final class Peers {
                 confirmed.put(status.getKey(), status.getController());
             }
         }
+    }
+
+    private static boolean omits(ControllerStatus status, String key) {
+        return !key.isEmpty()
+                && status.getVotersCount() > 0
+                && !status.getVotersList().contains(key);
     }
 
     private static boolean hasResponded(ControllerStatus earlier, Survey survey) {

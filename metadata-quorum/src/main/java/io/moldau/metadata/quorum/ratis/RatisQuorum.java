@@ -578,7 +578,7 @@ public final class RatisQuorum implements MetadataQuorum {
         return removal instanceof UnconfirmedRemoval open ? open.committed() : MetadataPosition.NONE;
     }
 
-    /// An observer has accepted the metadata of a quorum with a leader.
+    /// An observer has accepted the metadata of a quorum that has a leader and does not list it.
     public void confirmRemoval() {
         inMaintenance(() -> {
             if (retired.isDone() && member.server == null && !member.closing && directory.isVoter()) {
@@ -712,7 +712,7 @@ public final class RatisQuorum implements MetadataQuorum {
 
     private void reopenIfExpired(UnconfirmedRemoval unconfirmed) {
         try {
-            if (reads.hasLeader() || admission.isRemoved(reads.memberState())) {
+            if (admission.isRemoved(reads.memberState())) {
                 removal = unconfirmed.reportedAt(time.nanoseconds());
             } else if (unconfirmed.hasExpired(time.nanoseconds())) {
                 LOG.info("No leader confirms this voter's removal, so it opens its log again voter={}", member.selfId);

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 /// voter joined, so the removal is stored only once its metadata is accepted.
 ///
 /// @param committed what acceptable metadata must contain
-/// @param reportedNanos when a leader was last known
+/// @param reportedNanos when a leader last reported the removal
 record UnconfirmedRemoval(MetadataPosition committed, long reportedNanos) {
 
     /// Longer than an election, and than an observer's first fetch.
