@@ -143,7 +143,7 @@ public final class MetadataFetcher implements AutoCloseable {
         return nextIndex - 1;
     }
 
-    /// The active controller's node in the last accepted response, or -1.
+    /// The active controller's node in the last accepted response; -1 if that came from an observer or named none.
     public int leaderId() {
         return leaderId;
     }
@@ -229,11 +229,10 @@ public final class MetadataFetcher implements AutoCloseable {
                             + position.offset());
             return;
         }
-        // Not earlier: a controller that is behind may follow a leader with another history.
-        leaderId = response.getLeaderId();
-        knownAsNonVoter = leaderId >= 0
-                && response.getVotersCount() > 0
-                && !response.getVotersList().contains(brokerId);
+        // Not earlier: a controller that is behind may follow a leader with another history. Observers list no voters,
+        // and could repeat a stale leader to each other forever.
+        leaderId = response.getVotersCount() > 0 ? response.getLeaderId() : -1;
+        knownAsNonVoter = leaderId >= 0 && !response.getVotersList().contains(brokerId);
         if (response.getAppliedIndex() >= 0) {
             hazards.accepted();
         } else {

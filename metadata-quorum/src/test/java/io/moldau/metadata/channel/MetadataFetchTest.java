@@ -314,6 +314,7 @@ class MetadataFetchTest {
     private final class Channel implements NodeToController {
         private final MetadataFetchService service;
         private boolean broken;
+        private boolean observer;
         private MetadataPosition lastSeen = MetadataPosition.NONE;
 
         Channel(MetadataFetchService service) {
@@ -329,7 +330,12 @@ class MetadataFetchTest {
                 NodeCall<Q, R> call, Q request) {
             if (request instanceof FetchMetadataRequest fetch) {
                 lastSeen = MetadataPosition.from(fetch.getSeen());
-                return broken ? refused() : service.fetchMetadata(fetch).thenApply(call::asResponse);
+                return broken
+                        ? refused()
+                        : service.fetchMetadata(fetch)
+                                .thenApply(it ->
+                                        observer ? it.toBuilder().clearVoters().build() : it)
+                                .thenApply(call::asResponse);
             }
             return request instanceof FetchSnapshotRequest fetch && !broken
                     ? service.fetchSnapshot(fetch).thenApply(call::asResponse)
@@ -467,14 +473,16 @@ class MetadataFetchTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, false", "5, true"})
-    void aLeaderAloneDoesNotShowThatAFollowerIsNoVoter(int nodeId, boolean nonVoter) {
+    @CsvSource({"1, false, 0, false", "5, false, 0, true", "5, true, -1, false"})
+    void onlyAVoterShowsWhoLeadsAndWhoVotes(int nodeId, boolean fromObserver, int leaderId, boolean nonVoter) {
         bootstrap();
+        var channel = new Channel(service(0));
+        channel.observer = fromObserver;
         ManualEventLoop loop = loop();
         var fetcher = new MetadataFetcher(
                 nodeId,
                 TestImages.CLUSTER,
-                ControllerChannels.only(new Channel(service(0))),
+                ControllerChannels.only(channel),
                 new MetadataLoader(loop, time, faults, List.of()),
                 scratch.resolve("snapshot"),
                 loop,
@@ -483,7 +491,7 @@ class MetadataFetchTest {
         fetcher.start();
         runAll();
 
-        assertThat(fetcher.leaderId()).isZero();
+        assertThat(fetcher.leaderId()).isEqualTo(leaderId);
         assertThat(fetcher.isKnownAsNonVoter()).isEqualTo(nonVoter);
     }
 
