@@ -139,7 +139,8 @@ final class QuorumObserver implements AutoCloseable {
     /// Under a subject of its own: the node's fetcher may be served by this controller, and then clears its hazards.
     private void reportRefusals() {
         String remedy = " To accept it, also move " + config.directory() + " aside and keep it. If this controller"
-                + " belongs to an intact majority, stop the restored one.";
+                + " belongs to an intact majority, stop the restored ones, and restart the others if they"
+                + " elect no leader.";
         for (Hazard kind : List.of(Hazard.STALE_METADATA, Hazard.FOREIGN_METADATA)) {
             fetchHazards.all().stream()
                     .filter(raised -> raised.kind() == kind)

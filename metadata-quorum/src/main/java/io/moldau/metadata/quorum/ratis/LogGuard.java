@@ -100,7 +100,9 @@ final class LogGuard {
             return MetadataPosition.NONE;
         }
         if (last.lowestOffset() < last.highestOffset()) {
-            truncated.keepAll(log, log.currentTerm());
+            keepAll(log.currentTerm());
+            // Of an earlier attempt. Nothing would clear it once the log is closed.
+            hazards.clear(Hazard.STALE_METADATA, SUBJECT);
         }
         return new MetadataPosition(log.committedIncarnation(), last.activationId(), 0, last.lowestOffset());
     }
