@@ -92,19 +92,18 @@ final class LogGuard {
         }
     }
 
-    /// What any metadata that continues this log contains; none if that is unknown. If the last batch is purged, older
-    /// metadata can contain that position too, so a copy is kept.
+    /// Keeps a copy before a removal by a leader that this voter has not followed: once it has fetched metadata as an
+    /// observer, its own log is no longer compared with anything.
+    ///
+    /// @return what any metadata that continues this log contains; none if that is unknown
     MetadataPosition beforeRemoval() throws IOException {
+        keepAll(log.currentTerm());
+        // Nothing would clear it once the log is closed. The observer reports a conflict from then on.
+        hazards.clear(Hazard.STALE_METADATA, SUBJECT);
         LeaderHistory.Batch last = log.batches().lastBatchUpTo(log.committed().getIndex());
-        if (last.activationId().equals(Uuid.ZERO)) {
-            return MetadataPosition.NONE;
-        }
-        if (last.lowestOffset() < last.highestOffset()) {
-            keepAll(log.currentTerm());
-            // Of an earlier attempt. Nothing would clear it once the log is closed.
-            hazards.clear(Hazard.STALE_METADATA, SUBJECT);
-        }
-        return new MetadataPosition(log.committedIncarnation(), last.activationId(), 0, last.lowestOffset());
+        return last.activationId().equals(Uuid.ZERO)
+                ? MetadataPosition.NONE
+                : new MetadataPosition(log.committedIncarnation(), last.activationId(), 0, last.lowestOffset());
     }
 
     /// Copies the entries beyond the known commit aside, before a snapshot replaces them.
@@ -138,6 +137,11 @@ final class LogGuard {
                         == request.getPreviousLog().getTerm()) {
             agreed();
         }
+    }
+
+    /// Whether this voter has applied an entry of the current term, and refuses no leader.
+    boolean isFollowing() {
+        return divergedTerm < 0 && log.lastApplied().getTerm() == log.currentTerm();
     }
 
     /// This log is the leader's, or agrees with it.

@@ -643,7 +643,8 @@ public final class RatisQuorum implements MetadataQuorum {
     /// A leader adds no node id that votes, so a key from `controller.quorum.voters` has been removed by now.
     private void takeKey(String key) throws IOException {
         if (!key.equals(member.selfId.toString())) {
-            retire();
+            leaveVoters();
+            storeRemoval();
             directory.markFixedKey(false);
             member.selfId = RaftPeerId.valueOf(key);
         }
@@ -664,7 +665,11 @@ public final class RatisQuorum implements MetadataQuorum {
                         && key.equals(member.selfId.toString())) {
                     dismissed = true;
                     invited = false;
-                    retire();
+                    try {
+                        leaveVoters();
+                    } catch (IOException e) {
+                        LOG.warn("Could not close the log of this removed voter cause=\"{}\"", e.getMessage());
+                    }
                 }
             });
             return CompletableFuture.completedFuture(ByteBuffer.allocate(0));
@@ -691,9 +696,8 @@ public final class RatisQuorum implements MetadataQuorum {
     /// A voter that was removed while it was down lacks committed entries, so it may not stand for election, which is
     /// how Ratis would find out.
     private boolean stepsAsideAsRemoved() {
-        GuardedServer serving = member.serving;
         try {
-            if (serving == null
+            if (member.serving == null
                     || config.fixed()
                     || invited
                     || !directory.isVoter()
@@ -701,12 +705,30 @@ public final class RatisQuorum implements MetadataQuorum {
                     || !admission.isRemoved(reads.memberState())) {
                 return false;
             }
-            removal = new UnconfirmedRemoval(serving.guard().beforeRemoval(), time.nanoseconds());
-            closeLog();
+            stepAside();
             return true;
         } catch (IOException e) {
             LOG.warn("Could not check whether this voter was removed cause=\"{}\"", e.getMessage());
             return false;
+        }
+    }
+
+    /// A voter that follows no leader may have refused the history of the one that removed it.
+    private void leaveVoters() throws IOException {
+        boolean follows = reads.hasLeader()
+                && member.serving instanceof GuardedServer serving
+                && serving.guard().isFollowing();
+        if (directory.isVoter() && !follows) {
+            stepAside();
+        } else {
+            retire();
+        }
+    }
+
+    private void stepAside() throws IOException {
+        if (member.serving instanceof GuardedServer serving) {
+            removal = new UnconfirmedRemoval(serving.guard().beforeRemoval(), time.nanoseconds());
+            closeLog();
         }
     }
 

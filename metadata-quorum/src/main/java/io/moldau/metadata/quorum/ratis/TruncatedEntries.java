@@ -40,7 +40,7 @@ final class TruncatedEntries {
         AppliedMetadata.Position position = log.position();
         keep(log, position.index() + 1, leaderTerm);
         Path file = folder.resolve(String.format(Locale.ROOT, "term-%010d-snapshot-%d", leaderTerm, position.index()));
-        if (Files.exists(file)) {
+        if (position.image().isEmpty() || Files.exists(file)) {
             return;
         }
         var bytes = new ByteArrayOutputStream();

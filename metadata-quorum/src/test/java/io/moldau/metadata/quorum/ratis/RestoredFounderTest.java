@@ -5,6 +5,7 @@ import static io.moldau.metadata.quorum.ratis.OperatedQuorum.holds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.common.MoldauVersion;
+import io.moldau.common.hazard.Hazard;
 import io.moldau.metadata.quorum.transport.RaftMessage;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
@@ -55,7 +56,7 @@ class RestoredFounderTest {
 
     @Test
     void theMajorityElectsALeaderOnceTheRestoredVoterStops() throws Exception {
-        restoreWithLaterTerm();
+        restoreWithLaterTerm(FOUNDER);
         // Otherwise they could elect each other before they hear of voter 1.
         quorum.network.fail(message -> message.kind() == RaftMessage.VOTE);
         for (int id : OTHERS) {
@@ -75,16 +76,14 @@ class RestoredFounderTest {
         long young = quorum.member(2).quorum.applied().image().offset();
         // A new term closes the segment, and only closed ones are purged.
         quorum.stop(IDS);
-        for (int id : IDS) {
-            quorum.startDynamic(id);
-        }
+        start(IDS);
         long term = quorum.awaitLeader().quorum.state().epoch();
         var second = quorum.member(2);
         quorum.await("the new term", () -> second.quorum.applied().position().term() >= term);
         second.quorum.takeSnapshot().get();
         var log = second.log();
         quorum.await("the log to be purged", () -> log.getStartIndex() > young);
-        restoreWithLaterTerm();
+        restoreWithLaterTerm(FOUNDER);
 
         startUntilItClosesItsLog(2);
 
@@ -92,16 +91,49 @@ class RestoredFounderTest {
                 .isTrue();
     }
 
-    private void restoreWithLaterTerm() throws Exception {
+    @Test
+    void aRemovalByALeaderThatTheVoterRefusesIsNotStored() throws Exception {
+        List<Integer> restored = List.of(1, 2);
+        quorum.stop(IDS);
+        for (int id : restored) {
+            quorum.backUp(id);
+        }
+        start(IDS);
+        quorum.write("latest");
+        quorum.awaitEverywhere("latest");
+        restoreWithLaterTerm(restored);
+        quorum.startDynamic(3);
+        var third = quorum.member(3);
+        quorum.await("the refusal", () -> third.reports(Hazard.STALE_METADATA));
+
+        quorum.remove(3);
+
+        quorum.await(
+                "the notice",
+                () -> third.quorum.isDismissed() && third.quorum.whenRetired().isDone());
+        assertThat(third.quorum.committedAsVoter().isNone()).isFalse();
+        assertThat(holds(quorum.directory(3).resolve(TruncatedEntries.FOLDER), "latest"))
+                .isTrue();
+    }
+
+    private void start(List<Integer> ids) throws Exception {
+        for (int id : ids) {
+            quorum.startDynamic(id);
+        }
+    }
+
+    private void restoreWithLaterTerm(List<Integer> ids) throws Exception {
         int term = quorum.awaitLeader().quorum.state().epoch();
         // No election may raise the term while they stop.
         quorum.network.fail(message -> message.kind() == RaftMessage.VOTE);
         quorum.stop(IDS);
         quorum.network.heal();
-        quorum.restore(1);
+        for (int id : ids) {
+            quorum.restore(id);
+        }
         do {
-            quorum.stop(FOUNDER);
-            quorum.startDynamic(1);
+            quorum.stop(ids);
+            start(ids);
             quorum.write("restored");
         } while (quorum.awaitLeader().quorum.state().epoch() <= term + 1);
     }
