@@ -139,9 +139,9 @@ final class LogGuard {
         }
     }
 
-    /// Whether this voter has applied an entry of the current term, and refuses no leader.
-    boolean isFollowing() {
-        return divergedTerm < 0 && log.lastApplied().getTerm() == log.currentTerm();
+    /// Whether this voter has applied an entry of that leader's term, and refuses none.
+    boolean isFollowing(String leaderKey) {
+        return divergedTerm < 0 && log.hasLeader(leaderKey) && log.lastApplied().getTerm() == log.currentTerm();
     }
 
     /// This log is the leader's, or agrees with it.

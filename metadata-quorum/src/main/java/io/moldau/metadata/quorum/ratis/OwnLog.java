@@ -38,6 +38,11 @@ final class OwnLog {
         return division.getInfo().getCurrentTerm();
     }
 
+    boolean hasLeader(String key) {
+        return division.getInfo().getLeaderId() instanceof RaftPeerId leader
+                && leader.toString().equals(key);
+    }
+
     /// For a key that is not among this follower's voters, one that is: its own if possible. Otherwise null.
     @Nullable
     RaftPeerId substituteFor(String key) {

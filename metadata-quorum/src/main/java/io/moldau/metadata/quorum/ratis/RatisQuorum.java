@@ -620,7 +620,7 @@ public final class RatisQuorum implements MetadataQuorum {
                         && !member.closing
                         && !isSuperseded();
                 if (ready) {
-                    takeKey(key);
+                    takeKey(key, note.leader());
                     dismissed = false;
                     expectLeader();
                     admission.invited();
@@ -633,7 +633,9 @@ public final class RatisQuorum implements MetadataQuorum {
                         ByteBuffer.allocate(1).put((byte) (ready ? 1 : 0)).flip());
             } catch (IOException | RuntimeException e) {
                 LOG.warn("this controller cannot become a voter", e);
-                retire();
+                if (member.serving == null) {
+                    closeLog();
+                }
                 answer.completeExceptionally(e);
             }
         });
@@ -641,9 +643,9 @@ public final class RatisQuorum implements MetadataQuorum {
     }
 
     /// A leader adds no node id that votes, so a key from `controller.quorum.voters` has been removed by now.
-    private void takeKey(String key) throws IOException {
+    private void takeKey(String key, String leaderKey) throws IOException {
         if (!key.equals(member.selfId.toString())) {
-            leaveVoters();
+            leaveVoters(leaderKey);
             storeRemoval();
             directory.markFixedKey(false);
             member.selfId = RaftPeerId.valueOf(key);
@@ -653,7 +655,7 @@ public final class RatisQuorum implements MetadataQuorum {
     /// The leader has removed this voter.
     private CompletableFuture<ByteBuffer> removed(ByteBuffer request) {
         try {
-            String key = PeerNote.decode(request).sender();
+            PeerNote note = PeerNote.decode(request);
             inMaintenance(() -> {
                 // The survivor of a recovery has its old key, which the old voters may remove.
                 boolean leadsRecovered = state().leading()
@@ -662,11 +664,11 @@ public final class RatisQuorum implements MetadataQuorum {
                         && !config.fixed()
                         && !member.closing
                         && !leadsRecovered
-                        && key.equals(member.selfId.toString())) {
+                        && note.sender().equals(member.selfId.toString())) {
                     dismissed = true;
                     invited = false;
                     try {
-                        leaveVoters();
+                        leaveVoters(note.leader());
                     } catch (IOException e) {
                         LOG.warn("Could not close the log of this removed voter cause=\"{}\"", e.getMessage());
                     }
@@ -680,7 +682,7 @@ public final class RatisQuorum implements MetadataQuorum {
 
     /// Whether a leader has removed this voter while it ran. It must not join again by itself then.
     public boolean isDismissed() {
-        return dismissed;
+        return dismissed && isObserver();
     }
 
     /// Completes when this controller has ceased to be a voter for the first time since its start.
@@ -713,11 +715,10 @@ public final class RatisQuorum implements MetadataQuorum {
         }
     }
 
-    /// A voter that follows no leader may have refused the history of the one that removed it.
-    private void leaveVoters() throws IOException {
-        boolean follows = reads.hasLeader()
-                && member.serving instanceof GuardedServer serving
-                && serving.guard().isFollowing();
+    /// The leader that removed this voter may have another history, unless the voter follows it.
+    private void leaveVoters(String leaderKey) throws IOException {
+        boolean follows = member.serving instanceof GuardedServer serving
+                && serving.guard().isFollowing(leaderKey);
         if (directory.isVoter() && !follows) {
             stepAside();
         } else {

@@ -21,6 +21,8 @@ import org.slf4j.LoggerFactory;
 /// Raft replaces only entries that were never committed. But a voter learns of a commit a moment after it happens,
 /// and if other voters were restored from old copies since, such an entry can be the last copy of an acknowledged
 /// change.
+///
+/// Thread-safe: a vote response and a status can report a removal at the same time.
 final class TruncatedEntries {
 
     private static final Logger LOG = LoggerFactory.getLogger(TruncatedEntries.class);
@@ -36,7 +38,7 @@ final class TruncatedEntries {
     }
 
     /// Keeps the applied metadata as a snapshot, and the entries after it. Durable on return.
-    void keepAll(OwnLog log, long leaderTerm) throws IOException {
+    synchronized void keepAll(OwnLog log, long leaderTerm) throws IOException {
         AppliedMetadata.Position position = log.position();
         keep(log, position.index() + 1, leaderTerm);
         Path file = folder.resolve(String.format(Locale.ROOT, "term-%010d-snapshot-%d", leaderTerm, position.index()));
@@ -60,7 +62,7 @@ final class TruncatedEntries {
     }
 
     /// Durable on return.
-    void keep(OwnLog log, long fromIndex, long leaderTerm) throws IOException {
+    synchronized void keep(OwnLog log, long fromIndex, long leaderTerm) throws IOException {
         var bytes = new ByteArrayOutputStream();
         int batches = 0;
         LogEntryProto entry;

@@ -3,23 +3,26 @@ package io.moldau.metadata.quorum.ratis;
 import static io.moldau.metadata.quorum.ratis.OperatedQuorum.IDS;
 import static io.moldau.metadata.quorum.ratis.OperatedQuorum.holds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.common.MoldauVersion;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.metadata.quorum.transport.RaftMessage;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.apache.ratis.util.FileUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Voter 1 is restored from when it was the only one, so the others appear to have been removed.
+/// A restored leader reports intact voters as removed.
 @RunsIn(Part.CI)
-class RestoredFounderTest {
+class UnconfirmedRemovalTest {
 
     private static final List<Integer> FOUNDER = List.of(1);
     private static final List<Integer> OTHERS = List.of(2, 3);
@@ -27,12 +30,15 @@ class RestoredFounderTest {
     private OperatedQuorum quorum;
 
     @BeforeEach
-    void backUpAndGrow(@TempDir Path root) throws Exception {
+    void found(@TempDir Path root) throws Exception {
         quorum = new OperatedQuorum(
                         root,
                         Map.of("raft.server.log.purge.gap", "1", "raft.server.log.purge.preservation.log.num", "0"))
                 .foundAt(MoldauVersion.LEVEL_2);
         quorum.founded().convertToDynamic();
+    }
+
+    private void backUpFounderAndGrow() throws Exception {
         for (int id : OTHERS) {
             quorum.remove(id);
             quorum.await("the removal", quorum.member(id).quorum::isObserver);
@@ -56,6 +62,7 @@ class RestoredFounderTest {
 
     @Test
     void theMajorityElectsALeaderOnceTheRestoredVoterStops() throws Exception {
+        backUpFounderAndGrow();
         restoreWithLaterTerm(FOUNDER);
         // Otherwise they could elect each other before they hear of voter 1.
         quorum.network.fail(message -> message.kind() == RaftMessage.VOTE);
@@ -73,6 +80,7 @@ class RestoredFounderTest {
 
     @Test
     void aVoterThatHasPurgedItsLastBatchKeepsACopy() throws Exception {
+        backUpFounderAndGrow();
         long young = quorum.member(2).quorum.applied().image().offset();
         // A new term closes the segment, and only closed ones are purged.
         quorum.stop(IDS);
@@ -93,6 +101,42 @@ class RestoredFounderTest {
 
     @Test
     void aRemovalByALeaderThatTheVoterRefusesIsNotStored() throws Exception {
+        var third = startVoterThatRefusesTheOthers();
+
+        quorum.remove(3);
+
+        quorum.await(
+                "the notice",
+                () -> third.quorum.isDismissed() && third.quorum.whenRetired().isDone());
+        assertThat(third.quorum.committedAsVoter().isNone()).isFalse();
+        assertThat(holds(quorum.directory(3).resolve(TruncatedEntries.FOLDER), "latest"))
+                .isTrue();
+    }
+
+    @Test
+    void aVoterThatCannotCopyItsLogKeepsItOpen() throws Exception {
+        var third = startVoterThatRefusesTheOthers();
+        Path copies = quorum.directory(3).resolve(TruncatedEntries.FOLDER);
+        FileUtils.deleteFully(copies);
+        Files.createFile(copies);
+        quorum.remove(3);
+
+        var voter = quorum.asNewVoter(3);
+        var invitation = new PeerNote(0, quorum.member(1).key(), voter.key(), 0, -1).encode();
+        var response = quorum.network
+                .from(1)
+                .send(
+                        voter.host(),
+                        voter.port(),
+                        RaftMessage.PREPARE_TO_JOIN,
+                        invitation,
+                        OperatedQuorum.PATIENCE.toMillis());
+
+        assertThatThrownBy(response::join).hasStackTraceContaining(TruncatedEntries.FOLDER);
+        assertThat(third.quorum.whenRetired()).isNotDone();
+    }
+
+    private OperatedQuorum.Member startVoterThatRefusesTheOthers() throws Exception {
         List<Integer> restored = List.of(1, 2);
         quorum.stop(IDS);
         for (int id : restored) {
@@ -105,15 +149,7 @@ class RestoredFounderTest {
         quorum.startDynamic(3);
         var third = quorum.member(3);
         quorum.await("the refusal", () -> third.reports(Hazard.STALE_METADATA));
-
-        quorum.remove(3);
-
-        quorum.await(
-                "the notice",
-                () -> third.quorum.isDismissed() && third.quorum.whenRetired().isDone());
-        assertThat(third.quorum.committedAsVoter().isNone()).isFalse();
-        assertThat(holds(quorum.directory(3).resolve(TruncatedEntries.FOLDER), "latest"))
-                .isTrue();
+        return third;
     }
 
     private void start(List<Integer> ids) throws Exception {
