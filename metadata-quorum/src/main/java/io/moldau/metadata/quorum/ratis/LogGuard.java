@@ -84,10 +84,13 @@ final class LogGuard {
         try {
             truncated.keepAll(log, leaderTerm);
         } catch (IOException e) {
-            hazards.raise(
-                    Hazard.STALE_METADATA,
-                    SUBJECT,
-                    "The leader's snapshot may lack committed metadata. " + e.getMessage());
+            // An interrupt means that the log is closing, after which nothing would clear the hazard.
+            if (!Thread.currentThread().isInterrupted()) {
+                hazards.raise(
+                        Hazard.STALE_METADATA,
+                        SUBJECT,
+                        "The leader's snapshot may lack committed metadata. " + e.getMessage());
+            }
             throw e;
         }
     }

@@ -82,7 +82,8 @@ final class TruncatedEntries {
         }
         store(file, bytes);
         LOG.warn(
-                "a new leader replaces metadata that is not known to be committed: offset={} batches={} copy={}",
+                "Copied metadata entries that a leader may replace. This is harmless unless controllers were"
+                        + " restored from older copies offset={} batches={} copy={}",
                 fromIndex,
                 batches,
                 file);

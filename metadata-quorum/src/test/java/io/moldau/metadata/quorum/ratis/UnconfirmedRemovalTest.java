@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.util.FileUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -103,11 +104,9 @@ class UnconfirmedRemovalTest {
     void aRemovalByALeaderThatTheVoterRefusesIsNotStored() throws Exception {
         var third = startVoterThatRefusesTheOthers();
 
-        quorum.remove(3);
+        sendToThird(RaftMessage.REMOVED, third.key()).join();
 
-        quorum.await(
-                "the notice",
-                () -> third.quorum.isDismissed() && third.quorum.whenRetired().isDone());
+        quorum.await("its log to close", third.quorum.whenRetired()::isDone);
         assertThat(third.quorum.committedAsVoter().isNone()).isFalse();
         assertThat(holds(quorum.directory(3).resolve(TruncatedEntries.FOLDER), "latest"))
                 .isTrue();
@@ -119,21 +118,22 @@ class UnconfirmedRemovalTest {
         Path copies = quorum.directory(3).resolve(TruncatedEntries.FOLDER);
         FileUtils.deleteFully(copies);
         Files.createFile(copies);
-        quorum.remove(3);
 
-        var voter = quorum.asNewVoter(3);
-        var invitation = new PeerNote(0, quorum.member(1).key(), voter.key(), 0, -1).encode();
-        var response = quorum.network
-                .from(1)
-                .send(
-                        voter.host(),
-                        voter.port(),
-                        RaftMessage.PREPARE_TO_JOIN,
-                        invitation,
-                        OperatedQuorum.PATIENCE.toMillis());
+        var response =
+                sendToThird(RaftMessage.PREPARE_TO_JOIN, quorum.asNewVoter(3).key());
 
         assertThatThrownBy(response::join).hasStackTraceContaining(TruncatedEntries.FOLDER);
         assertThat(third.quorum.whenRetired()).isNotDone();
+    }
+
+    /// In the leader's name, which sends nothing if it steps down during the change.
+    private CompletableFuture<?> sendToThird(RaftMessage kind, String key) throws Exception {
+        var leader = quorum.awaitLeader();
+        var voter = quorum.asNewVoter(3);
+        var note = new PeerNote(0, leader.key(), key, 0, -1).encode();
+        return quorum.network
+                .from(leader.id)
+                .send(voter.host(), voter.port(), kind, note, OperatedQuorum.PATIENCE.toMillis());
     }
 
     private OperatedQuorum.Member startVoterThatRefusesTheOthers() throws Exception {
