@@ -1,7 +1,10 @@
 package io.moldau.metadata.quorum.ratis;
 
+import java.io.BufferedOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,16 +15,26 @@ import java.util.Objects;
 /// Files that are there whole, or not at all, after a crash.
 final class DurableFiles {
 
+    interface Content {
+        void writeTo(OutputStream out) throws IOException;
+    }
+
     private DurableFiles() {}
 
     /// Puts `content` in the place of the file.
     static void replace(Path file, ByteBuffer content) throws IOException {
+        var bytes = new byte[content.remaining()];
+        content.get(bytes);
+        replace(file, out -> out.write(bytes));
+    }
+
+    static void replace(Path file, Content content) throws IOException {
         Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
         try (FileChannel channel = FileChannel.open(
                 temporary, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
-            while (content.hasRemaining()) {
-                channel.write(content);
-            }
+            var out = new BufferedOutputStream(Channels.newOutputStream(channel));
+            content.writeTo(out);
+            out.flush();
             channel.force(true);
         }
         rename(temporary, file);

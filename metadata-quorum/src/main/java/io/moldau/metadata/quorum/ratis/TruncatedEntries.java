@@ -3,9 +3,10 @@ package io.moldau.metadata.quorum.ratis;
 import io.moldau.common.disk.DurableDirectories;
 import io.moldau.metadata.image.snapshot.ImageWriter;
 import io.moldau.metadata.quorum.AppliedMetadata;
-import java.io.ByteArrayOutputStream;
+import io.moldau.metadata.quorum.ratis.DurableFiles.Content;
+import java.io.DataOutputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -31,6 +32,11 @@ final class TruncatedEntries {
     private static final int KEPT_FILES = 20;
     private static final long LOG_BYTES = 2 << 20;
 
+    /// Streamed, because the log since the last snapshot can be a large part of a small heap.
+    ///
+    /// @param bytes 0 if there is nothing to write
+    private record Copy(Path file, Content content, long bytes) {}
+
     private final Path folder;
 
     TruncatedEntries(Path directory) {
@@ -40,58 +46,64 @@ final class TruncatedEntries {
     /// Keeps the applied metadata as a snapshot, and the entries after it. Durable on return.
     synchronized void keepAll(OwnLog log, long leaderTerm) throws IOException {
         AppliedMetadata.Position position = log.position();
-        keep(log, position.index() + 1, leaderTerm);
-        Path file = folder.resolve(String.format(Locale.ROOT, "term-%010d-snapshot-%d", leaderTerm, position.index()));
-        if (position.image().isEmpty() || Files.exists(file)) {
+        Copy entries = entries(log, position.index() + 1, leaderTerm);
+        Copy snapshot = snapshot(position, leaderTerm);
+        // The leader's snapshot is about as large. The voter would exit if they left no space for its log.
+        long needed = entries.bytes() + 2 * snapshot.bytes();
+        if (needed == 0) {
             return;
         }
-        var bytes = new ByteArrayOutputStream();
-        ImageWriter.write(position.image(), position.index(), position.term(), bytes);
-        // The leader's snapshot is about as large. The voter would exit if the two left no space for its log.
-        long needed = 2L * bytes.size() + LOG_BYTES;
         DurableDirectories.create(folder);
-        if (Files.getFileStore(folder).getUsableSpace() < needed) {
-            throw new IOException("The follower must copy its metadata to " + folder + " before it installs the"
-                    + " leader's snapshot, which needs " + needed + " free bytes. Free disk space there.");
+        if (Files.getFileStore(folder).getUsableSpace() < needed + LOG_BYTES) {
+            throw new IOException("The follower must copy its metadata to " + folder + " before it accepts the"
+                    + " leader's, which needs " + (needed + LOG_BYTES) + " free bytes. Free disk space there.");
         }
-        store(file, bytes);
-        LOG.warn(
-                "Nothing confirms that the leader has all committed metadata, so a copy is kept."
-                        + " This is harmless unless controllers were restored from older copies folder={}",
-                folder);
+        store(entries);
+        store(snapshot);
     }
 
     /// Durable on return.
     synchronized void keep(OwnLog log, long fromIndex, long leaderTerm) throws IOException {
-        var bytes = new ByteArrayOutputStream();
-        int batches = 0;
-        LogEntryProto entry;
-        for (long index = fromIndex; (entry = log.entry(index)) != null; index++) {
-            if (entry.hasStateMachineLogEntry()) {
-                entry.writeDelimitedTo(bytes);
-                batches++;
-            }
-        }
-        if (batches == 0) {
-            return;
-        }
-        Path file = folder.resolve(String.format(Locale.ROOT, "term-%010d-offset-%d", leaderTerm, fromIndex));
-        if (Files.exists(file) && Files.size(file) > bytes.size()) {
-            // An installation is repeated after the log was truncated for it.
-            return;
-        }
-        store(file, bytes);
-        LOG.warn(
-                "Copied metadata entries that a leader may replace. This is harmless unless controllers were"
-                        + " restored from older copies offset={} batches={} copy={}",
-                fromIndex,
-                batches,
-                file);
+        store(entries(log, fromIndex, leaderTerm));
     }
 
-    private void store(Path file, ByteArrayOutputStream bytes) throws IOException {
+    private Copy entries(OwnLog log, long fromIndex, long leaderTerm) throws IOException {
+        Path file = folder.resolve(String.format(Locale.ROOT, "term-%010d-offset-%d", leaderTerm, fromIndex));
+        Content content = out -> {
+            LogEntryProto entry;
+            for (long index = fromIndex; (entry = log.entry(index)) != null; index++) {
+                if (entry.hasStateMachineLogEntry()) {
+                    entry.writeDelimitedTo(out);
+                }
+            }
+        };
+        long bytes = sizeOf(content);
+        // The file is larger if an installation is repeated after the log was truncated for it.
+        return new Copy(file, content, Files.exists(file) && Files.size(file) >= bytes ? 0 : bytes);
+    }
+
+    private Copy snapshot(AppliedMetadata.Position position, long leaderTerm) throws IOException {
+        Path file = folder.resolve(String.format(Locale.ROOT, "term-%010d-snapshot-%d", leaderTerm, position.index()));
+        Content content = out -> ImageWriter.write(position.image(), position.index(), position.term(), out);
+        return new Copy(file, content, position.image().isEmpty() || Files.exists(file) ? 0 : sizeOf(content));
+    }
+
+    private static long sizeOf(Content content) throws IOException {
+        var counter = new DataOutputStream(OutputStream.nullOutputStream());
+        content.writeTo(counter);
+        return counter.size();
+    }
+
+    private void store(Copy copy) throws IOException {
+        if (copy.bytes() == 0) {
+            return;
+        }
         DurableDirectories.create(folder);
-        DurableFiles.replace(file, ByteBuffer.wrap(bytes.toByteArray()));
+        DurableFiles.replace(copy.file(), copy.content());
+        LOG.warn(
+                "Copied metadata that a leader may replace. This is harmless unless controllers were restored from"
+                        + " older copies copy={}",
+                copy.file());
         try (Stream<Path> files = Files.list(folder)) {
             for (Path old :
                     files.sorted(Comparator.reverseOrder()).skip(KEPT_FILES).toList()) {
