@@ -8,6 +8,7 @@ import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,7 +20,9 @@ class TruncatedEntriesTest {
 
     @Test
     void aCopyIsNotBuiltInMemory(@TempDir Path root) throws Exception {
-        try (var quorum = new OperatedQuorum(root).founded()) {
+        // Each election closes a segment, and reading one that is not cached allocates its size.
+        var settings = Map.of("raft.server.log.segment.cache.num.max", "100");
+        try (var quorum = new OperatedQuorum(root, settings).founded()) {
             for (long i = 0; i < BATCHES; i++) {
                 quorum.write("x".repeat(BATCH_BYTES));
             }
