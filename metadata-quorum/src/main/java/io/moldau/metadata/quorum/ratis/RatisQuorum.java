@@ -56,6 +56,7 @@ import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// The metadata quorum on Apache Ratis: one Raft group, one division of it in this process.
 ///
@@ -885,7 +886,18 @@ public final class RatisQuorum implements MetadataQuorum {
 
     // ---- Maintenance thread.
 
+    /// An exception would cancel all later runs, and Ratis throws if it closes the log during one.
     private void maintain() {
+        try {
+            runMaintenance();
+        } catch (RuntimeException e) {
+            LOG.atLevel(member.closing ? Level.DEBUG : Level.WARN)
+                    .setCause(e)
+                    .log("Maintenance of the metadata log failed, and will be retried");
+        }
+    }
+
+    private void runMaintenance() {
         if (!member.closing) {
             raiseStamp();
             if (member.server == null && removal instanceof UnconfirmedRemoval unconfirmed) {

@@ -54,6 +54,7 @@ final class TruncatedEntries {
             return;
         }
         DurableDirectories.create(folder);
+        deletePartialCopies();
         if (Files.getFileStore(folder).getUsableSpace() < needed + LOG_BYTES) {
             throw new IOException("The follower must copy its metadata to " + folder + " before it accepts the"
                     + " leader's, which needs " + (needed + LOG_BYTES) + " free bytes. Free disk space there.");
@@ -86,6 +87,15 @@ final class TruncatedEntries {
         Path file = folder.resolve(String.format(Locale.ROOT, "term-%010d-snapshot-%d", leaderTerm, position.index()));
         Content content = out -> ImageWriter.write(position.image(), position.index(), position.term(), out);
         return new Copy(file, content, position.image().isEmpty() || Files.exists(file) ? 0 : sizeOf(content));
+    }
+
+    /// Left by a crash or a failed write, so their originals were not replaced.
+    private void deletePartialCopies() throws IOException {
+        try (var partial = Files.newDirectoryStream(folder, "term-*.tmp")) {
+            for (Path file : partial) {
+                Files.delete(file);
+            }
+        }
     }
 
     private static long sizeOf(Content content) throws IOException {

@@ -103,13 +103,15 @@ class UnconfirmedRemovalTest {
     @Test
     void aRemovalByALeaderThatTheVoterRefusesIsNotStored() throws Exception {
         var third = startVoterThatRefusesTheOthers();
+        Path copies = Files.createDirectories(quorum.directory(3).resolve(TruncatedEntries.FOLDER));
+        Path partial = Files.createFile(copies.resolve("term-0000000001-snapshot-1.tmp"));
 
         sendToThird(RaftMessage.REMOVED, third.key()).join();
 
         quorum.await("its log to close", third.quorum.whenRetired()::isDone);
         assertThat(third.quorum.committedAsVoter().isNone()).isFalse();
-        assertThat(holds(quorum.directory(3).resolve(TruncatedEntries.FOLDER), "latest"))
-                .isTrue();
+        assertThat(partial).doesNotExist();
+        assertThat(holds(copies, "latest")).isTrue();
     }
 
     @Test
