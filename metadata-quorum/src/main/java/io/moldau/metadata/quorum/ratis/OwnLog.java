@@ -5,6 +5,7 @@ import io.moldau.metadata.quorum.AppliedMetadata;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftPeer;
@@ -12,6 +13,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.apache.ratis.util.IOUtils;
 import org.jspecify.annotations.Nullable;
 
@@ -96,6 +98,15 @@ final class OwnLog {
     /// Removes this entry and all later ones, durably. Only a follower may, and not beside an append.
     void truncate(long index) throws IOException {
         IOUtils.getFromFuture(division.getRaftLog().truncate(index), () -> "truncating the metadata log at " + index);
+    }
+
+    /// The file of the latest snapshot if that ends at this index; otherwise null.
+    @Nullable
+    Path snapshotAt(long index) {
+        return division.getStateMachine().getLatestSnapshot() instanceof SingleFileSnapshotInfo latest
+                        && latest.getIndex() == index
+                ? latest.getFile().getPath()
+                : null;
     }
 
     AppliedMetadata.Position position() {

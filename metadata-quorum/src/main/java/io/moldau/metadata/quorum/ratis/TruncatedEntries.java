@@ -47,7 +47,11 @@ final class TruncatedEntries {
     synchronized void keepAll(OwnLog log, long leaderTerm) throws IOException {
         AppliedMetadata.Position position = log.position();
         Copy entries = entries(log, position.index() + 1, leaderTerm);
-        Copy snapshot = snapshot(position, leaderTerm);
+        Path file = folder.resolve(String.format(Locale.ROOT, "term-%010d-snapshot-%d", leaderTerm, position.index()));
+        if (!Files.exists(file) && log.snapshotAt(position.index()) instanceof Path existing) {
+            link(file, existing);
+        }
+        Copy snapshot = snapshot(position, file);
         // The leader's snapshot is about as large. The voter would exit if they left no space for its log.
         long needed = entries.bytes() + 2 * snapshot.bytes();
         if (needed == 0) {
@@ -83,8 +87,7 @@ final class TruncatedEntries {
         return new Copy(file, content, Files.exists(file) && Files.size(file) >= bytes ? 0 : bytes);
     }
 
-    private Copy snapshot(AppliedMetadata.Position position, long leaderTerm) throws IOException {
-        Path file = folder.resolve(String.format(Locale.ROOT, "term-%010d-snapshot-%d", leaderTerm, position.index()));
+    private static Copy snapshot(AppliedMetadata.Position position, Path file) throws IOException {
         Content content = out -> ImageWriter.write(position.image(), position.index(), position.term(), out);
         return new Copy(file, content, position.image().isEmpty() || Files.exists(file) ? 0 : sizeOf(content));
     }
@@ -110,10 +113,27 @@ final class TruncatedEntries {
         }
         DurableDirectories.create(folder);
         DurableFiles.replace(copy.file(), copy.content());
+        stored(copy.file());
+    }
+
+    /// Takes neither time nor space. A snapshot file is never written in place.
+    private void link(Path file, Path snapshot) throws IOException {
+        DurableDirectories.create(folder);
+        try {
+            Files.createLink(file, snapshot);
+        } catch (IOException | UnsupportedOperationException e) {
+            LOG.debug("Could not link the snapshot, so it is written again path={}", snapshot, e);
+            return;
+        }
+        DurableFiles.syncDirectory(folder);
+        stored(file);
+    }
+
+    private void stored(Path file) throws IOException {
         LOG.warn(
                 "Copied metadata that a leader may replace. This is harmless unless controllers were restored from"
                         + " older copies copy={}",
-                copy.file());
+                file);
         try (Stream<Path> files = Files.list(folder)) {
             for (Path old :
                     files.sorted(Comparator.reverseOrder()).skip(KEPT_FILES).toList()) {

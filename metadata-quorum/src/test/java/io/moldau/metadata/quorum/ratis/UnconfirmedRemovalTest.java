@@ -96,6 +96,11 @@ class UnconfirmedRemovalTest {
 
         startUntilItClosesItsLog(2);
 
+        try (var copies = Files.list(quorum.directory(2).resolve(TruncatedEntries.FOLDER))) {
+            assertThat(copies)
+                    .anySatisfy(copy ->
+                            assertThat(Files.getAttribute(copy, "unix:nlink")).isEqualTo(2));
+        }
         assertThat(holds(quorum.directory(2).resolve(TruncatedEntries.FOLDER), "young"))
                 .isTrue();
     }
