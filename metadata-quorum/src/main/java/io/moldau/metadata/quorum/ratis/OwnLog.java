@@ -5,7 +5,6 @@ import io.moldau.metadata.quorum.AppliedMetadata;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftPeer;
@@ -13,6 +12,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.apache.ratis.util.IOUtils;
 import org.jspecify.annotations.Nullable;
@@ -102,10 +102,10 @@ final class OwnLog {
 
     /// The file of the latest snapshot if that ends at this index; otherwise null.
     @Nullable
-    Path snapshotAt(long index) {
+    FileInfo snapshotAt(long index) {
         return division.getStateMachine().getLatestSnapshot() instanceof SingleFileSnapshotInfo latest
                         && latest.getIndex() == index
-                ? latest.getFile().getPath()
+                ? latest.getFile()
                 : null;
     }
 

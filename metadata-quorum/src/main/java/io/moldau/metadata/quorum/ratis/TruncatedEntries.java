@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.storage.FileInfo;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,11 +48,7 @@ final class TruncatedEntries {
     synchronized void keepAll(OwnLog log, long leaderTerm) throws IOException {
         AppliedMetadata.Position position = log.position();
         Copy entries = entries(log, position.index() + 1, leaderTerm);
-        Path file = folder.resolve(String.format(Locale.ROOT, "term-%010d-snapshot-%d", leaderTerm, position.index()));
-        if (!Files.exists(file) && log.snapshotAt(position.index()) instanceof Path existing) {
-            link(file, existing);
-        }
-        Copy snapshot = snapshot(position, file);
+        Copy snapshot = snapshot(position, snapshotFile(leaderTerm, position.index()));
         // The leader's snapshot is about as large. The voter would exit if they left no space for its log.
         long needed = entries.bytes() + 2 * snapshot.bytes();
         if (needed == 0) {
@@ -116,13 +113,26 @@ final class TruncatedEntries {
         stored(copy.file());
     }
 
-    /// Takes neither time nor space. A snapshot file is never written in place.
-    private void link(Path file, Path snapshot) throws IOException {
-        DurableDirectories.create(folder);
+    private Path snapshotFile(long leaderTerm, long index) {
+        return folder.resolve(String.format(Locale.ROOT, "term-%010d-snapshot-%d", leaderTerm, index));
+    }
+
+    /// Saves [#keepAll] from writing a snapshot that exists, since none is written in place. Not before an
+    /// installation,
+    /// which needs the check for space.
+    synchronized void linkSnapshot(OwnLog log, long leaderTerm) throws IOException {
+        long index = log.position().index();
+        Path file = snapshotFile(leaderTerm, index);
+        FileInfo snapshot = log.snapshotAt(index);
+        if (snapshot == null || snapshot.getFileDigest() == null || Files.exists(file)) {
+            return;
+        }
         try {
-            Files.createLink(file, snapshot);
+            RatisSnapshots.verify(snapshot);
+            DurableDirectories.create(folder);
+            Files.createLink(file, snapshot.getPath());
         } catch (IOException | UnsupportedOperationException e) {
-            LOG.debug("Could not link the snapshot, so it is written again path={}", snapshot, e);
+            LOG.debug("Could not link the snapshot, so it is written again path={}", snapshot.getPath(), e);
             return;
         }
         DurableFiles.syncDirectory(folder);
@@ -134,6 +144,7 @@ final class TruncatedEntries {
                 "Copied metadata that a leader may replace. This is harmless unless controllers were restored from"
                         + " older copies copy={}",
                 file);
+        deletePartialCopies();
         try (Stream<Path> files = Files.list(folder)) {
             for (Path old :
                     files.sorted(Comparator.reverseOrder()).skip(KEPT_FILES).toList()) {
