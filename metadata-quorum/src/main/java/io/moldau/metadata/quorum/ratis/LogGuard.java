@@ -100,9 +100,7 @@ final class LogGuard {
     ///
     /// @return what any metadata that continues this log contains; none if that is unknown
     MetadataPosition beforeRemoval() throws IOException {
-        long term = log.currentTerm();
-        truncated.linkSnapshot(log, term);
-        keepAll(term);
+        keepAll(log.currentTerm());
         // Nothing would clear it once the log is closed. The observer reports a conflict from then on.
         hazards.clear(Hazard.STALE_METADATA, SUBJECT);
         LeaderHistory.Batch last = log.batches().lastBatchUpTo(log.committed().getIndex());

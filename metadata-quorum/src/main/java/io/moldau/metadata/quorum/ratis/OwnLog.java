@@ -12,8 +12,6 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.storage.FileInfo;
-import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.apache.ratis.util.IOUtils;
 import org.jspecify.annotations.Nullable;
 
@@ -98,15 +96,6 @@ final class OwnLog {
     /// Removes this entry and all later ones, durably. Only a follower may, and not beside an append.
     void truncate(long index) throws IOException {
         IOUtils.getFromFuture(division.getRaftLog().truncate(index), () -> "truncating the metadata log at " + index);
-    }
-
-    /// The file of the latest snapshot if that ends at this index; otherwise null.
-    @Nullable
-    FileInfo snapshotAt(long index) {
-        return division.getStateMachine().getLatestSnapshot() instanceof SingleFileSnapshotInfo latest
-                        && latest.getIndex() == index
-                ? latest.getFile()
-                : null;
     }
 
     AppliedMetadata.Position position() {

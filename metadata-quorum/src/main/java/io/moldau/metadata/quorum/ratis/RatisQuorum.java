@@ -309,8 +309,8 @@ public final class RatisQuorum implements MetadataQuorum {
         snapshotScheduler.start();
         admission.attach(reads::memberState, () -> applied.image().history().recovery());
         var _ = admission.founding().thenRun(() -> inMaintenance(this::openLater));
-        maintenance.scheduleWithFixedDelay(this::maintain, TICK_MS, TICK_MS, TimeUnit.MILLISECONDS);
-        watching.scheduleWithFixedDelay(this::watch, TICK_MS, TICK_MS, TimeUnit.MILLISECONDS);
+        maintenance.scheduleWithFixedDelay(() -> tick(this::maintain), TICK_MS, TICK_MS, TimeUnit.MILLISECONDS);
+        watching.scheduleWithFixedDelay(() -> tick(this::watch), TICK_MS, TICK_MS, TimeUnit.MILLISECONDS);
     }
 
     /// Ratis would go by the stored voters in silence, and those of the new list could elect each other.
@@ -818,25 +818,66 @@ public final class RatisQuorum implements MetadataQuorum {
     }
 
     private void closeLog() {
-        RaftServer current = member.server;
-        RatisStateMachine machine = member.stateMachine;
-        member.server = null;
-        member.serving = null;
+        if (member.server != null) {
+            LOG.info("this controller is no longer a voter: {}", member.selfId);
+        }
+        try {
+            if (!stopAndVerify()) {
+                return;
+            }
+        } catch (IOException e) {
+            LOG.warn("Could not verify or repair the metadata files of this removed voter", e);
+        }
         member.division = null;
         member.stateMachine = null;
-        if (machine != null) {
-            machine.closing();
-        }
-        if (current != null) {
-            LOG.info("this controller is no longer a voter: {}", member.selfId);
-            threads.closeServer(current);
-        }
-        QuorumListener told = listener;
-        if (told != null) {
-            told.onLeadershipLost();
-        }
         stragglersUntilNanos = time.nanoseconds() + STRAGGLERS_NANOS;
         retired.complete(null);
+    }
+
+    /// Stops Ratis, and repairs its files while the metadata in memory still matches them.
+    ///
+    /// @return false if the quorum is closing, which does both
+    private boolean stopAndVerify() throws IOException {
+        RaftServer current = member.server;
+        RaftLog log = member.log();
+        boolean wasWhole = whole;
+        // Before the check, so that a concurrent close either is seen here or waits for this thread.
+        whole = false;
+        if (member.closing) {
+            whole = wasWhole;
+            return false;
+        }
+        // The division stays, or this node would fetch entries as an observer, which prevents a repair.
+        member.server = null;
+        member.serving = null;
+        stop(current, log);
+        if (listener instanceof QuorumListener notified) {
+            notified.onLeadershipLost();
+        }
+        if (wasWhole && log != null && commitMarking.committed() instanceof CommitMark.Mark mark) {
+            var check = new ShutdownCheck(files, snapshots, applied);
+            var committed = mark.withEnd(log.getFlushIndex());
+            if (!check.sealIfIntact(committed)) {
+                check.repair(committed);
+            }
+        }
+        return true;
+    }
+
+    private void stop(@Nullable RaftServer current, @Nullable RaftLog log) {
+        if (member.stateMachine instanceof RatisStateMachine machine) {
+            machine.closing();
+        }
+        if (log != null) {
+            logFileWatch.checkNow(log);
+        }
+        if (current != null) {
+            threads.closeServer(current);
+        }
+        if (!requests.awaitInstallation()) {
+            LOG.warn("a metadata snapshot is still being installed while the log closes");
+        }
+        logFileWatch.restore();
     }
 
     @Override
@@ -887,17 +928,17 @@ public final class RatisQuorum implements MetadataQuorum {
     // ---- Maintenance thread.
 
     /// An exception would cancel all later runs, and Ratis throws if it closes the log during one.
-    private void maintain() {
+    private void tick(Runnable task) {
         try {
-            runMaintenance();
+            task.run();
         } catch (RuntimeException e) {
             LOG.atLevel(member.closing ? Level.DEBUG : Level.WARN)
                     .setCause(e)
-                    .log("Maintenance of the metadata log failed, and will be retried");
+                    .log("A periodic check of the metadata log failed, and will be retried");
         }
     }
 
-    private void runMaintenance() {
+    private void maintain() {
         if (!member.closing) {
             raiseStamp();
             if (member.server == null && removal instanceof UnconfirmedRemoval unconfirmed) {
@@ -929,39 +970,17 @@ public final class RatisQuorum implements MetadataQuorum {
         }
         RaftLog log = member.log();
         if (log != null && logFileWatch.isRestoreDue(log)) {
-            restoreLogFile(log, machine);
+            restoreLogFile();
         } else {
             snapshotScheduler.snapshotIfDue(machine, logFileWatch.lastLostIndex());
         }
     }
 
     /// Ratis cannot change to another file while it runs, so it is restarted.
-    private void restoreLogFile(RaftLog log, RatisStateMachine machine) {
-        RaftServer current = Objects.requireNonNull(member.server);
-        QuorumListener told = Objects.requireNonNull(listener);
-        // Before the check, so that a concurrent close either is seen here or waits for this thread.
-        whole = false;
-        if (member.closing) {
-            whole = true;
-            return;
-        }
-        // The division stays, or this node would fetch entries as an observer, which prevents a repair.
-        member.server = null;
-        member.serving = null;
-        machine.closing();
-        threads.closeServer(current);
-        told.onLeadershipLost();
+    private void restoreLogFile() {
         try {
-            logFileWatch.restore();
-            if (commitMarking.committed() instanceof CommitMark.Mark mark) {
-                var check = new ShutdownCheck(files, snapshots, applied);
-                var committed = mark.withEnd(log.getFlushIndex());
-                if (!check.sealIfIntact(committed)) {
-                    check.repair(committed);
-                }
-            }
-            if (!member.closing) {
-                open(told);
+            if (stopAndVerify()) {
+                open(Objects.requireNonNull(listener));
             }
         } catch (IOException | RuntimeException e) {
             faults.handle("restoring a deleted file of the metadata log", e);
@@ -1062,21 +1081,8 @@ public final class RatisQuorum implements MetadataQuorum {
         watching.execute(leaderWatch::close);
         watching.shutdown();
         requests.close();
-        RatisStateMachine machine = member.stateMachine;
-        if (machine != null) {
-            machine.closing();
-        }
-        if (log != null) {
-            logFileWatch.checkNow(log);
-        }
         RaftServer current = member.server;
-        if (current != null) {
-            threads.closeServer(current);
-        }
-        if (!requests.awaitInstallation()) {
-            LOG.warn("a metadata snapshot is still being installed while the quorum closes");
-        }
-        logFileWatch.restore();
+        stop(current, log);
         raiseStamp();
         CommitMark.Mark committed = commitMarking.committed();
         if (current != null && whole && log != null && committed != null) {

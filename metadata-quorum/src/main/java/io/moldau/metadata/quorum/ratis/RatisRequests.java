@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -111,13 +112,21 @@ final class RatisRequests implements RaftRequests, AutoCloseable {
         snapshots.shutdown();
     }
 
-    /// After [#close]: waits for a snapshot that is being installed. Ratis' own close does not, and the installation
-    /// would write to a directory that another server may have opened by then.
+    /// Waits for a snapshot that is being installed on a stopped server. Ratis' own close does not, and the
+    /// installation would write to a directory that another server may have opened by then.
     ///
     /// @return false if it has not ended in time
     boolean awaitInstallation() {
         try {
-            return snapshots.awaitTermination(INSTALLATION_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            if (snapshots.isShutdown()) {
+                return snapshots.awaitTermination(INSTALLATION_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            }
+            var reached = new CountDownLatch(1);
+            snapshots.execute(reached::countDown);
+            return reached.await(INSTALLATION_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        } catch (RejectedExecutionException e) {
+            // Its queue is full of chunks.
+            return false;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;

@@ -174,12 +174,10 @@ final class RatisSnapshots implements SnapshotSource {
     /// @throws IOException if the newest snapshot is missing or corrupt
     void verifyLatest() throws IOException {
         @Nullable SingleFileSnapshotInfo latest = storage.getLatestSnapshot();
-        if (latest != null) {
-            verify(latest.getFile());
+        if (latest == null) {
+            return;
         }
-    }
-
-    static void verify(FileInfo file) throws IOException {
+        FileInfo file = latest.getFile();
         // Ratis' own method maps the file, and an I/O error would then not be an IOException.
         MessageDigest digest = MD5FileUtil.newMD5();
         try (var in = new DigestInputStream(Files.newInputStream(file.getPath()), digest)) {

@@ -9,11 +9,15 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
+import java.util.Map;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.server.storage.FileInfo;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,12 +37,30 @@ final class TruncatedEntries {
     private static final int KEPT_FILES = 20;
     private static final long LOG_BYTES = 2 << 20;
 
-    /// Streamed, because the log since the last snapshot can be a large part of a small heap.
+    /// The checksum is part of the name, so that a copy of another history is never replaced.
     ///
     /// @param bytes 0 if there is nothing to write
-    private record Copy(Path file, Content content, long bytes) {}
+    private record Copy(String name, long checksum, long bytes) {
+        static Copy of(String name, Content content) throws IOException {
+            var checksum = new CRC32C();
+            var counter = new DataOutputStream(new CheckedOutputStream(OutputStream.nullOutputStream(), checksum));
+            content.writeTo(counter);
+            return new Copy(name, checksum.getValue(), counter.size());
+        }
+
+        Path in(Path folder) {
+            return folder.resolve(String.format(Locale.ROOT, "%s.%08x", name, checksum));
+        }
+
+        Copy stored() {
+            return new Copy(name, checksum, 0);
+        }
+    }
 
     private final Path folder;
+
+    /// Remembered, because each chunk of an installation and each retry would serialize the image again.
+    private Copy snapshot = new Copy("", 0, 0);
 
     TruncatedEntries(Path directory) {
         this.folder = directory.resolve(FOLDER);
@@ -47,8 +69,13 @@ final class TruncatedEntries {
     /// Keeps the applied metadata as a snapshot, and the entries after it. Durable on return.
     synchronized void keepAll(OwnLog log, long leaderTerm) throws IOException {
         AppliedMetadata.Position position = log.position();
-        Copy entries = entries(log, position.index() + 1, leaderTerm);
-        Copy snapshot = snapshot(position, snapshotFile(leaderTerm, position.index()));
+        String name = String.format(Locale.ROOT, "term-%010d-snapshot-%d", leaderTerm, position.index());
+        Content image = image(position);
+        Content later = entries(log, position.index() + 1);
+        if (!snapshot.name().equals(name)) {
+            snapshot = plan(name, image);
+        }
+        Copy entries = plan(name + "-entries", later);
         // The leader's snapshot is about as large. The voter would exit if they left no space for its log.
         long needed = entries.bytes() + 2 * snapshot.bytes();
         if (needed == 0) {
@@ -60,18 +87,27 @@ final class TruncatedEntries {
             throw new IOException("The follower must copy its metadata to " + folder + " before it accepts the"
                     + " leader's, which needs " + (needed + LOG_BYTES) + " free bytes. Free disk space there.");
         }
-        store(entries);
-        store(snapshot);
+        store(entries, later);
+        store(snapshot, image);
+        snapshot = snapshot.stored();
+        deleteOldest("term-*-snapshot-*", List.of(entries.in(folder), snapshot.in(folder)));
     }
 
     /// Durable on return.
     synchronized void keep(OwnLog log, long fromIndex, long leaderTerm) throws IOException {
-        store(entries(log, fromIndex, leaderTerm));
+        Content content = entries(log, fromIndex);
+        Copy copy = plan(String.format(Locale.ROOT, "term-%010d-offset-%d", leaderTerm, fromIndex), content);
+        if (copy.bytes() > 0) {
+            DurableDirectories.create(folder);
+            deletePartialCopies();
+            store(copy, content);
+            deleteOldest("term-*-offset-*", List.of(copy.in(folder)));
+        }
     }
 
-    private Copy entries(OwnLog log, long fromIndex, long leaderTerm) throws IOException {
-        Path file = folder.resolve(String.format(Locale.ROOT, "term-%010d-offset-%d", leaderTerm, fromIndex));
-        Content content = out -> {
+    /// Streamed, because the log since the last snapshot can be a large part of a small heap.
+    private static Content entries(OwnLog log, long fromIndex) {
+        return out -> {
             LogEntryProto entry;
             for (long index = fromIndex; (entry = log.entry(index)) != null; index++) {
                 if (entry.hasStateMachineLogEntry()) {
@@ -79,14 +115,28 @@ final class TruncatedEntries {
                 }
             }
         };
-        long bytes = sizeOf(content);
-        // The file is larger if an installation is repeated after the log was truncated for it.
-        return new Copy(file, content, Files.exists(file) && Files.size(file) >= bytes ? 0 : bytes);
     }
 
-    private static Copy snapshot(AppliedMetadata.Position position, Path file) throws IOException {
-        Content content = out -> ImageWriter.write(position.image(), position.index(), position.term(), out);
-        return new Copy(file, content, position.image().isEmpty() || Files.exists(file) ? 0 : sizeOf(content));
+    /// From memory, because the snapshot file may be corrupt.
+    private static Content image(AppliedMetadata.Position position) {
+        return out -> {
+            if (!position.image().isEmpty()) {
+                ImageWriter.write(position.image(), position.index(), position.term(), out);
+            }
+        };
+    }
+
+    private Copy plan(String name, Content content) throws IOException {
+        Copy copy = Copy.of(name, content);
+        Path file = copy.in(folder);
+        try {
+            return Files.exists(file) && copy.equals(Copy.of(name, out -> Files.copy(file, out)))
+                    ? copy.stored()
+                    : copy;
+        } catch (IOException e) {
+            LOG.warn("Could not read a copy of the metadata, so it is written again copy={}", file, e);
+            return copy;
+        }
     }
 
     /// Left by a crash or a failed write, so their originals were not replaced.
@@ -98,58 +148,32 @@ final class TruncatedEntries {
         }
     }
 
-    private static long sizeOf(Content content) throws IOException {
-        var counter = new DataOutputStream(OutputStream.nullOutputStream());
-        content.writeTo(counter);
-        return counter.size();
-    }
-
-    private void store(Copy copy) throws IOException {
-        if (copy.bytes() == 0) {
-            return;
+    private void store(Copy copy, Content content) throws IOException {
+        if (copy.bytes() > 0) {
+            DurableFiles.replace(copy.in(folder), content);
+            LOG.warn(
+                    "Copied metadata that a leader may replace. This is harmless unless controllers were restored from"
+                            + " older copies copy={}",
+                    copy.in(folder));
         }
-        DurableDirectories.create(folder);
-        DurableFiles.replace(copy.file(), copy.content());
-        stored(copy.file());
     }
 
-    private Path snapshotFile(long leaderTerm, long index) {
-        return folder.resolve(String.format(Locale.ROOT, "term-%010d-snapshot-%d", leaderTerm, index));
-    }
-
-    /// Saves [#keepAll] from writing a snapshot that exists, since none is written in place. Not before an
-    /// installation,
-    /// which needs the check for space.
-    synchronized void linkSnapshot(OwnLog log, long leaderTerm) throws IOException {
-        long index = log.position().index();
-        Path file = snapshotFile(leaderTerm, index);
-        FileInfo snapshot = log.snapshotAt(index);
-        if (snapshot == null || snapshot.getFileDigest() == null || Files.exists(file)) {
-            return;
-        }
-        try {
-            RatisSnapshots.verify(snapshot);
-            DurableDirectories.create(folder);
-            Files.createLink(file, snapshot.getPath());
-        } catch (IOException | UnsupportedOperationException e) {
-            LOG.debug("Could not link the snapshot, so it is written again path={}", snapshot.getPath(), e);
-            return;
-        }
-        DurableFiles.syncDirectory(folder);
-        stored(file);
-    }
-
-    private void stored(Path file) throws IOException {
-        LOG.warn(
-                "Copied metadata that a leader may replace. This is harmless unless controllers were restored from"
-                        + " older copies copy={}",
-                file);
-        deletePartialCopies();
-        try (Stream<Path> files = Files.list(folder)) {
-            for (Path old :
-                    files.sorted(Comparator.reverseOrder()).skip(KEPT_FILES).toList()) {
-                Files.delete(old);
+    /// Each kind has its own limit, or ordinary elections would evict committed metadata. By age, because terms
+    /// decrease after a restore.
+    ///
+    /// @param latest kept even if the clock was set back
+    private void deleteOldest(String glob, List<Path> latest) throws IOException {
+        Map<Path, FileTime> written = new HashMap<>();
+        try (var copies = Files.newDirectoryStream(folder, glob)) {
+            for (Path file : copies) {
+                written.put(file, latest.contains(file) ? FileTime.from(Instant.MAX) : Files.getLastModifiedTime(file));
             }
+        }
+        var newestFirst = Map.Entry.<Path, FileTime>comparingByValue().reversed();
+        for (var old :
+                written.entrySet().stream().sorted(newestFirst).skip(KEPT_FILES).toList()) {
+            Files.delete(old.getKey());
+            LOG.info("Deleted the oldest copy of replaced metadata copy={}", old.getKey());
         }
     }
 }

@@ -6,8 +6,11 @@ import com.sun.management.ThreadMXBean;
 import io.moldau.metadata.quorum.AppliedMetadata;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,8 +21,11 @@ class TruncatedEntriesTest {
     private static final long BATCHES = 20;
     private static final int BATCH_BYTES = 100_000;
 
+    @TempDir
+    Path root;
+
     @Test
-    void aCopyIsNotBuiltInMemory(@TempDir Path root) throws Exception {
+    void aCopyIsNotBuiltInMemory() throws Exception {
         // Each election closes a segment, and reading one that is not cached allocates its size.
         var settings = Map.of("raft.server.log.segment.cache.num.max", "100");
         try (var quorum = new OperatedQuorum(root, settings).founded()) {
@@ -27,10 +33,7 @@ class TruncatedEntriesTest {
                 quorum.write("x".repeat(BATCH_BYTES));
             }
             quorum.write("last");
-            var server = quorum.awaitLeader().quorum.server();
-            var division = server.getDivision(server.getGroupIds().iterator().next());
-            var nothingApplied = new AppliedMetadata();
-            var log = new OwnLog(division, nothingApplied, new LogEntries(nothingApplied, root), null);
+            OwnLog log = logOf(quorum, new AppliedMetadata());
             var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
             // The first copy loads classes and fills the cache of Ratis.
             new TruncatedEntries(root.resolve("first")).keepAll(log, 1);
@@ -42,5 +45,58 @@ class TruncatedEntriesTest {
             assertThat(OperatedQuorum.holds(root.resolve(TruncatedEntries.FOLDER), "last"))
                     .isTrue();
         }
+    }
+
+    @Test
+    void aCorruptCopyIsWrittenAgain() throws Exception {
+        try (var quorum = new OperatedQuorum(root, Map.of()).founded()) {
+            OwnLog log = logWith(quorum, "kept");
+            new TruncatedEntries(root).keepAll(log, 1);
+            for (Path copy : copies()) {
+                Files.write(copy, new byte[(int) Files.size(copy)]);
+            }
+
+            new TruncatedEntries(root).keepAll(log, 1);
+
+            assertThat(OperatedQuorum.holds(root.resolve(TruncatedEntries.FOLDER), "kept"))
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void truncationsEvictOnlyOlderTruncations() throws Exception {
+        try (var quorum = new OperatedQuorum(root, Map.of()).founded()) {
+            OwnLog log = logWith(quorum, "kept");
+            var truncated = new TruncatedEntries(root);
+            truncated.keepAll(log, 1);
+            Files.createFile(root.resolve(TruncatedEntries.FOLDER).resolve("notes.txt"));
+            List<Path> others = copies();
+
+            for (long term = 30; term >= 2; term--) {
+                truncated.keep(log, 0, term);
+            }
+
+            assertThat(copies())
+                    .hasSize(others.size() + 20)
+                    .containsAll(others)
+                    .anyMatch(copy -> copy.toString().contains("term-0000000002-offset-0"));
+        }
+    }
+
+    private List<Path> copies() throws IOException {
+        try (var files = Files.list(root.resolve(TruncatedEntries.FOLDER))) {
+            return files.toList();
+        }
+    }
+
+    private OwnLog logWith(OperatedQuorum quorum, String key) throws Exception {
+        quorum.write(key);
+        return logOf(quorum, quorum.awaitLeader().quorum.applied());
+    }
+
+    private OwnLog logOf(OperatedQuorum quorum, AppliedMetadata applied) throws Exception {
+        var server = quorum.awaitLeader().quorum.server();
+        var division = server.getDivision(server.getGroupIds().iterator().next());
+        return new OwnLog(division, applied, new LogEntries(applied, root), null);
     }
 }

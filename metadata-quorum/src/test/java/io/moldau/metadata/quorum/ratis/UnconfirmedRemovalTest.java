@@ -80,7 +80,35 @@ class UnconfirmedRemovalTest {
     }
 
     @Test
-    void aVoterThatHasPurgedItsLastBatchKeepsACopy() throws Exception {
+    void aVoterThatHasPurgedItsLastBatchKeepsAnIndependentCopy() throws Exception {
+        Path snapshot = purgeSecondAndRestoreFounder();
+        startUntilItClosesItsLog(2);
+
+        Files.write(snapshot, new byte[1]);
+
+        assertThat(holds(quorum.directory(2).resolve(TruncatedEntries.FOLDER), "young"))
+                .isTrue();
+    }
+
+    @Test
+    void aCorruptSnapshotIsRepairedBeforeTheVoterIsNeededAgain() throws Exception {
+        Path snapshot = purgeSecondAndRestoreFounder();
+        quorum.network.isolate(2);
+        quorum.startDynamic(2);
+        Files.write(snapshot, new byte[1]);
+        quorum.network.heal();
+        quorum.await("its log to close", quorum.member(2).quorum.whenRetired()::isDone);
+
+        quorum.stop(FOUNDER);
+        quorum.startDynamic(3);
+
+        quorum.write("elected");
+        quorum.awaitEverywhere("elected");
+        assertThat(quorum.running()).allMatch(member -> member.has("young"));
+    }
+
+    /// @return the snapshot, which is voter 2's only file with the latest batch
+    private Path purgeSecondAndRestoreFounder() throws Exception {
         backUpFounderAndGrow();
         long young = quorum.member(2).quorum.applied().image().offset();
         // A new term closes the segment, and only closed ones are purged.
@@ -92,17 +120,10 @@ class UnconfirmedRemovalTest {
         second.quorum.takeSnapshot().get();
         var log = second.log();
         quorum.await("the log to be purged", () -> log.getStartIndex() > young);
+        var server = second.quorum.server();
+        var machine = server.getDivision(server.getGroupIds().iterator().next()).getStateMachine();
         restoreWithLaterTerm(FOUNDER);
-
-        startUntilItClosesItsLog(2);
-
-        try (var copies = Files.list(quorum.directory(2).resolve(TruncatedEntries.FOLDER))) {
-            assertThat(copies)
-                    .anySatisfy(copy ->
-                            assertThat(Files.getAttribute(copy, "unix:nlink")).isEqualTo(2));
-        }
-        assertThat(holds(quorum.directory(2).resolve(TruncatedEntries.FOLDER), "young"))
-                .isTrue();
+        return machine.getLatestSnapshot().getFiles().getFirst().getPath();
     }
 
     @Test
