@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class MetadataFiles {
 
     private static final Pattern SNAPSHOT = Pattern.compile("snapshot\\.(\\d+)_(\\d+)");
+    private static final Pattern COPY = Pattern.compile("term-\\d+-(snapshot|offset)-.*");
 
     /// What is found, in the order of the log.
     public interface Visitor {
@@ -86,6 +87,38 @@ public final class MetadataFiles {
                 readSnapshot(group.resolve("sm"), visitor);
                 readLog(group.resolve("current"), committed, visitor);
             }
+        }
+    }
+
+    /// Whether this is a file from a voter's `truncated` folder, also after it was moved.
+    public static boolean isCopy(Path file) {
+        return Files.isRegularFile(file) && COPY.matcher(name(file)).matches();
+    }
+
+    /// Reports no entry as committed, since a copy does not store that.
+    ///
+    /// @param file one for which [#isCopy] holds
+    /// @throws IOException if it cannot be opened, or a newer release wrote it
+    public static void readCopy(Path file, Visitor visitor) throws IOException {
+        if (TruncatedEntries.hasWrongChecksum(file)) {
+            visitor.damage(file, "its checksum is wrong");
+        }
+        try (var in = new BufferedInputStream(Files.newInputStream(file), 1 << 16)) {
+            if (name(file).contains("-snapshot-") && !name(file).contains("-entries")) {
+                ImageReader.Loaded loaded = ImageReader.read(in);
+                visitor.snapshot(file, loaded.index(), loaded.term());
+                ImageWriter.records(loaded.image(), visitor::snapshotRecord);
+            } else {
+                visitor.segment(file);
+                while (LogEntryProto.parseDelimitedFrom(in) instanceof LogEntryProto entry) {
+                    visit(entry, -1, file, visitor);
+                }
+            }
+        } catch (IOException e) {
+            if (e instanceof NewerFormatException newer && !TruncatedEntries.hasWrongChecksum(file)) {
+                throw newer.in(file);
+            }
+            visitor.damage(file, String.valueOf(e.getMessage()));
         }
     }
 

@@ -15,6 +15,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -36,6 +38,7 @@ final class TruncatedEntries {
     static final String FOLDER = "truncated";
     private static final int KEPT_FILES = 20;
     private static final long LOG_BYTES = 2 << 20;
+    private static final Pattern CHECKSUM = Pattern.compile("\\.([0-9a-f]{8})$");
 
     /// The checksum is part of the name, so that a copy of another history is never replaced.
     ///
@@ -130,13 +133,19 @@ final class TruncatedEntries {
         Copy copy = Copy.of(name, content);
         Path file = copy.in(folder);
         try {
-            return Files.exists(file) && copy.equals(Copy.of(name, out -> Files.copy(file, out)))
-                    ? copy.stored()
-                    : copy;
+            return Files.exists(file) && !hasWrongChecksum(file) ? copy.stored() : copy;
         } catch (IOException e) {
             LOG.warn("Could not read a copy of the metadata, so it is written again copy={}", file, e);
             return copy;
         }
+    }
+
+    /// False for the copies of earlier releases, whose names have none.
+    static boolean hasWrongChecksum(Path file) throws IOException {
+        Matcher suffix = CHECKSUM.matcher(file.toString());
+        return suffix.find()
+                && Long.parseLong(suffix.group(1), 16)
+                        != Copy.of("", out -> Files.copy(file, out)).checksum();
     }
 
     /// Left by a crash or a failed write, so their originals were not replaced.

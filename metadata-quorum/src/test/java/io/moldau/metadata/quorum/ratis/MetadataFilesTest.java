@@ -95,15 +95,19 @@ class MetadataFilesTest {
         try (var out = new SegmentedRaftLogOutputStream(
                 file.toFile(), false, 1 << 20, 1 << 16, ByteBuffer.allocateDirect(1 << 12))) {
             for (int index = first; index < first + count; index++) {
-                out.write(LogEntryProto.newBuilder()
-                        .setTerm(2)
-                        .setIndex(index)
-                        .setStateMachineLogEntry(
-                                StateMachineLogEntryProto.newBuilder().setLogData(EntryFormat.encode(batch(2, index))))
-                        .build());
+                out.write(entry(index));
             }
         }
         return file;
+    }
+
+    private static LogEntryProto entry(int index) {
+        return LogEntryProto.newBuilder()
+                .setTerm(2)
+                .setIndex(index)
+                .setStateMachineLogEntry(
+                        StateMachineLogEntryProto.newBuilder().setLogData(EntryFormat.encode(batch(2, index))))
+                .build();
     }
 
     private void snapshot(int index) throws IOException {
@@ -162,6 +166,31 @@ class MetadataFilesTest {
         assertThat(read())
                 .contains("damage snapshot.1_20", "damage log_1-3", "batch 4 2 false 4")
                 .doesNotContain("batch 3 2 false 3");
+    }
+
+    @Test
+    void aCopyOfASnapshotIsRead() throws Exception {
+        snapshot(20);
+        Path copy = Files.move(snapshots.resolve("snapshot.1_20"), data.resolve("term-0000000003-snapshot-20"));
+
+        MetadataFiles.readCopy(copy, visitor);
+
+        assertThat(MetadataFiles.isCopy(copy)).isTrue();
+        assertThat(found).containsExactly("snapshot 20 1", "of snapshot CLUSTER");
+    }
+
+    @Test
+    void aCopyOfEntriesIsReadAlthoughItsChecksumIsWrong() throws Exception {
+        String name = "term-0000000003-snapshot-20-entries.00000000";
+        try (var out = Files.newOutputStream(data.resolve(name))) {
+            entry(21).writeDelimitedTo(out);
+            entry(22).writeDelimitedTo(out);
+        }
+
+        MetadataFiles.readCopy(data.resolve(name), visitor);
+
+        assertThat(found)
+                .containsExactly("damage " + name, "segment " + name, "batch 21 2 false 21", "batch 22 2 false 22");
     }
 
     @Test

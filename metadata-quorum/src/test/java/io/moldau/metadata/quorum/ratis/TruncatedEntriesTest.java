@@ -53,6 +53,7 @@ class TruncatedEntriesTest {
             OwnLog log = logWith(quorum, "kept");
             new TruncatedEntries(root).keepAll(log, 1);
             for (Path copy : copies()) {
+                assertThat(TruncatedEntries.hasWrongChecksum(copy)).isFalse();
                 Files.write(copy, new byte[(int) Files.size(copy)]);
             }
 

@@ -38,7 +38,9 @@ final class MetadataDumpCommand implements Callable<Integer> {
 
     private final ToolContext context;
 
-    @Parameters(paramLabel = "DATA-DIR", description = "The data directory of a controller.")
+    @Parameters(
+            paramLabel = "DATA-DIR",
+            description = "The data directory of a controller, or a file from its truncated folder.")
     private Path directory = Path.of("");
 
     @Option(
@@ -61,7 +63,8 @@ final class MetadataDumpCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         NewerDirectories.refuse(directory);
-        Path found = MetadataFiles.find(directory);
+        boolean isCopy = MetadataFiles.isCopy(directory);
+        Path found = isCopy ? directory : MetadataFiles.find(directory);
         if (found == null) {
             throw new ToolException(
                     "There is no metadata in " + directory + ".",
@@ -69,7 +72,11 @@ final class MetadataDumpCommand implements Callable<Integer> {
         }
         var lines = new Lines();
         try {
-            MetadataFiles.read(found, lines);
+            if (isCopy) {
+                MetadataFiles.readCopy(found, lines);
+            } else {
+                MetadataFiles.read(found, lines);
+            }
         } catch (NewerFormatException e) {
             throw new ToolException(String.valueOf(e.getMessage()), NewerDirectories.REMEDY);
         } catch (IOException e) {
