@@ -3,6 +3,7 @@ package io.moldau.metadata.quorum.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import io.moldau.common.disk.FileFormat;
 import io.moldau.metadata.quorum.AppliedMetadata;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
@@ -70,6 +71,7 @@ class TruncatedEntriesTest {
             OwnLog log = logWith(quorum, "kept");
             var truncated = new TruncatedEntries(root);
             truncated.keepAll(log, 1);
+            truncated.keepAll(logOf(quorum, new AppliedMetadata()), 1);
             Files.createFile(root.resolve(TruncatedEntries.FOLDER).resolve("notes.txt"));
             List<Path> others = copies();
 
@@ -80,7 +82,10 @@ class TruncatedEntriesTest {
             assertThat(copies())
                     .hasSize(others.size() + 20)
                     .containsAll(others)
-                    .anyMatch(copy -> copy.toString().contains("term-0000000002-offset-0"));
+                    .anyMatch(copy -> copy.toString().contains("term-0000000002-offset-0"))
+                    .map(copy -> copy.getFileName().toString())
+                    .filteredOn(name -> FileFormat.of(name).isEmpty())
+                    .containsExactly("notes.txt");
         }
     }
 

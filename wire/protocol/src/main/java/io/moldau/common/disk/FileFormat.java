@@ -36,8 +36,12 @@ public enum FileFormat {
     QUORUM_PROPERTIES("quorum\\.properties", 1, 2, 3, 4, 5, 6, 7, 8, 9),
     RAFT_MARK("(commit|vote|voters|log)\\.mark", 0, 0),
     /// Our entries, in Ratis' segments and in the copies of truncated ones.
-    RAFT_ENTRY("log_\\d+-\\d+|log_inprogress_\\d+|term-\\d+-offset-\\d+", 1, 1),
-    METADATA_SNAPSHOT("((damaged\\.)?snapshot|prepared)\\.\\d+_\\d+|fetched\\.snapshot|metadata-snapshot", 1, 1),
+    RAFT_ENTRY(
+            "log_\\d+-\\d+|log_inprogress_\\d+|term-\\d+-(offset-\\d+|snapshot--?\\d+-entries)(\\.[0-9a-f]{8})?", 1, 1),
+    METADATA_SNAPSHOT(
+            "((damaged\\.)?snapshot|prepared)\\.\\d+_\\d+|fetched\\.snapshot|metadata-snapshot"
+                    + "|term-\\d+-snapshot-\\d+(\\.[0-9a-f]{8})?",
+            1, 1),
 
     /// Kafka's formats, with Kafka's versions. `meta.properties` holds the stamp of a log directory.
     /// `moldau-last-stop` is a renamed `.kafka_cleanshutdown`.
