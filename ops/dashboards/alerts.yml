@@ -478,7 +478,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has set logs aside that the metadata does not know"
+          summary: "{{ $labels.instance }} has set aside logs that the metadata does not know, or records from a corrupt log"
           description: "They are kept in directories that end in -stray until you remove them. First check whether their topics should exist. `/ready` has the details."
           runbook_url: "ops/docs/operations.md#moldaustraylogs"
       - alert: MoldauWaitingForController

@@ -1146,7 +1146,7 @@ tests:
               kind: "stray_logs"
               instance: "a:9644"
             exp_annotations:
-              summary: "a:9644 has set logs aside that the metadata does not know"
+              summary: "a:9644 has set aside logs that the metadata does not know, or records from a corrupt log"
               description: "They are kept in directories that end in -stray until you remove them. First check whether their topics should exist. `/ready` has the details."
               runbook_url: "ops/docs/operations.md#moldaustraylogs"
   - interval: 30s

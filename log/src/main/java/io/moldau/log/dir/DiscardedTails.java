@@ -2,6 +2,7 @@ package io.moldau.log.dir;
 
 import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
+import io.moldau.common.Uuid;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.dir.TruncatedCopies.SpaceCheck;
 import io.moldau.log.recovery.DiscardedTail;
@@ -9,17 +10,22 @@ import io.moldau.log.recovery.PartitionMetadataFile;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.space.DirectorySpace;
+import io.moldau.log.storage.CorruptLogException;
+import io.moldau.log.storage.DiskException;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.OutOfDescriptorsException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Keeps the truncated ends of one directory's logs, which probably had no committed record, in folders that expire.
-/// Best effort, since a log must open and follow its leader on a full disk too. Thread-safe.
+/// Best effort, since a log must open and follow its leader on a full disk too. The exception is intact
+/// records of a flushed topic, which were promised to survive a power loss: they become a stray log. Thread-safe.
 final class DiscardedTails {
 
     private static final Logger LOG = LoggerFactory.getLogger(DiscardedTails.class);
@@ -29,12 +35,23 @@ final class DiscardedTails {
     private final DirectorySpace space;
     private final Consumer<Path> deleteLater;
     private final AtomicLong claimedBytes = new AtomicLong();
+    private volatile Set<Uuid> flushedTopics = Set.of();
+    private volatile Consumer<Path> strayAdded = _ -> {};
 
     DiscardedTails(LogStorage storage, DirectorySpace space, Consumer<Path> deleteLater) {
         this.storage = storage;
         this.logDir = space.path();
         this.space = space;
         this.deleteLater = deleteLater;
+    }
+
+    /// Before any log is recovered.
+    ///
+    /// @param topics those whose records the previous process fsynced before it acknowledged them
+    /// @param onStray gets the log directory when a tail has become a stray log in it
+    void protect(Set<Uuid> topics, Consumer<Path> onStray) {
+        flushedTopics = topics;
+        strayAdded = onStray;
     }
 
     private interface Content {
@@ -63,7 +80,12 @@ final class DiscardedTails {
     /// For a recovery.
     ///
     /// @throws OutOfDescriptorsException so that the recovery is repeated
-    void keep(TopicIdPartition partition, DiscardedTail tail, long nowMs) throws OutOfDescriptorsException {
+    /// @throws IOException if intact records of a flushed topic cannot be kept, so the log must not be truncated
+    void keep(TopicIdPartition partition, DiscardedTail tail, long nowMs) throws IOException {
+        if (flushedTopics.contains(partition.topicId()) && tail.hasIntactBatch()) {
+            keepAsStray(partition, tail, nowMs);
+            return;
+        }
         try {
             if (tail.mayHaveRecords()) {
                 writeFolder(partition, tail.offset(), nowMs, (folder, check) -> move(tail, folder, check));
@@ -91,11 +113,53 @@ final class DiscardedTails {
         }
     }
 
-    private void move(DiscardedTail tail, Path folder, SpaceCheck check) throws IOException {
+    /// One at a time, so that two copies do not count on the same free bytes.
+    private synchronized void keepAsStray(TopicIdPartition id, DiscardedTail tail, long nowMs) throws IOException {
+        if (2L * tail.bytesToCopy() > storage.usableBytes(logDir)) {
+            throw lacksSpace(tail);
+        }
+        Path folder = unusedName(ms -> FolderNames.tailName(id.topicPartition(), ms), nowMs);
+        // Under this name the next start deletes what a crash leaves unfinished.
+        Path unfinished = logDir.resolve(FolderNames.deletionName(id.topicPartition(), new Uuid(nowMs, tail.offset())));
+        try {
+            storage.deleteTree(unfinished);
+            storage.createDirectories(unfinished);
+            PartitionMetadataFile.createDurably(storage, unfinished, id.topicId());
+            TruncatedCopies.copy(storage, tail.segment(), tail.position(), unfinished);
+            storage.syncDirectory(unfinished);
+            storage.rename(unfinished, folder);
+            strayAdded.accept(logDir);
+            storage.syncDirectory(logDir);
+            moveLaterSegments(tail, folder);
+            storage.syncDirectory(folder);
+        } catch (IOException e) {
+            storage.deleteTree(unfinished);
+            throw DiskException.isFull(e) ? lacksSpace(tail) : e;
+        }
+        LOG.error(
+                "Intact records of a flushed topic follow a corrupt batch, and are set aside partition={} offset={}"
+                        + " folder={}",
+                id.topicPartition(),
+                tail.offset(),
+                folder);
+    }
+
+    private CorruptLogException lacksSpace(DiscardedTail tail) {
+        return new CorruptLogException("'" + tail.segment().path() + "' is corrupt at byte " + tail.position()
+                + ", and there is no space to set aside the records after it, which may have been acknowledged."
+                + " Free more than " + 2L * tail.bytesToCopy() + " bytes in " + logDir + " and restart the broker. "
+                + CorruptLogException.KEEP_FILES);
+    }
+
+    private void moveLaterSegments(DiscardedTail tail, Path folder) throws IOException {
         // Newest first, so that a kill leaves no gap in the log.
         for (LogSegment segment : tail.later().reversed()) {
             storage.rename(segment.path(), folder.resolve(segment.path().getFileName()));
         }
+    }
+
+    private void move(DiscardedTail tail, Path folder, SpaceCheck check) throws IOException {
+        moveLaterSegments(tail, folder);
         if (tail.bytesToCopy() > 0) {
             check.require(tail.bytesToCopy());
             TruncatedCopies.copy(storage, tail.segment(), tail.position(), folder);
@@ -119,11 +183,16 @@ final class DiscardedTails {
     }
 
     private synchronized Path createFolder(TopicPartition partition, long nowMs) throws IOException {
-        Path folder = logDir.resolve(FolderNames.discardedName(partition, nowMs));
-        for (long laterMs = nowMs + 1; storage.existsOrThrow(folder); laterMs++) {
-            folder = logDir.resolve(FolderNames.discardedName(partition, laterMs));
-        }
+        Path folder = unusedName(ms -> FolderNames.discardedName(partition, ms), nowMs);
         storage.createDirectories(folder);
+        return folder;
+    }
+
+    private Path unusedName(LongFunction<String> nameAt, long nowMs) throws IOException {
+        Path folder = logDir.resolve(nameAt.apply(nowMs));
+        for (long laterMs = nowMs + 1; storage.existsOrThrow(folder); laterMs++) {
+            folder = logDir.resolve(nameAt.apply(laterMs));
+        }
         return folder;
     }
 

@@ -59,6 +59,11 @@ final class FolderNames {
         return named(partition, "discarded" + HexFormat.of().toHexDigits(nowMs), STRAY_SUFFIX);
     }
 
+    /// For a truncated tail that does not expire.
+    static String tailName(TopicPartition partition, long nowMs) {
+        return named(partition, "tail" + HexFormat.of().toHexDigits(nowMs), STRAY_SUFFIX);
+    }
+
     /// Copies of corrupt logs and of truncated records have the same suffix, and reports of their own.
     static boolean isStray(String name) {
         return name.endsWith(STRAY_SUFFIX)

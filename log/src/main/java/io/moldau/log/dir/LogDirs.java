@@ -211,6 +211,8 @@ public final class LogDirs implements AutoCloseable {
             throw new IOException("No log directory can be used: " + directories, failure);
         }
         dirs.runMarks = new RunMarks(storage, dirs.directories);
+        var flushed = dirs.runMarks.flushedTopics().previous().orElse(Set.of());
+        dirs.directories.forEach(it -> it.discarded().protect(flushed, dirs.strayFolders::added));
         found.finish(dirs.trash);
         dirs.resumeMoves();
         dirs.recovery = dirs.beginRecovery(runner);

@@ -16,6 +16,9 @@ public record DiscardedTail(LogSegment segment, int position, long offset, List<
 
     private static final int BUFFER_BYTES = 64 << 10;
 
+    /// Bounds the search among values that look like batches.
+    private static final int MAX_CANDIDATES = 64;
+
     /// Receives a tail before it is removed.
     @FunctionalInterface
     public interface Keeper {
@@ -28,6 +31,45 @@ public record DiscardedTail(LogSegment segment, int position, long offset, List<
             return true;
         }
         return bytesToCopy() >= RecordBatch.HEADER_SIZE && !isZeros();
+    }
+
+    /// Whether a batch with a valid checksum follows the torn one, which an unfinished append rarely leaves. True in
+    /// doubt.
+    public boolean hasIntactBatch() throws IOException {
+        var scan = BatchScan.streaming(BUFFER_BYTES);
+        for (LogSegment next : later) {
+            if (hasIntactBatch(next, 0, scan)) {
+                return true;
+            }
+        }
+        return hasIntactBatch(segment, position, scan);
+    }
+
+    /// Tries every byte, because the torn batch may have lost its length.
+    private boolean hasIntactBatch(LogSegment searched, int from, BatchScan scan) throws IOException {
+        var buffer = ByteBuffer.allocate(BUFFER_BYTES + RecordBatch.HEADER_SIZE - 1);
+        int size = searched.sizeInBytes();
+        int candidates = 0;
+        for (long start = from; start < size; start += BUFFER_BYTES) {
+            int read = searched.file().read(buffer.clear(), start);
+            for (int i = 0; i + RecordBatch.HEADER_SIZE <= read; i++) {
+                int at = (int) start + i;
+                if (isHeader(buffer, i, searched)
+                        && (++candidates > MAX_CANDIDATES
+                                || scan.scan(searched, at, size, true, (_, next) -> next == at) > at)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private boolean isHeader(ByteBuffer buffer, int at, LogSegment searched) {
+        return buffer.get(at + RecordBatch.MAGIC_OFFSET) == RecordBatch.MAGIC_V2
+                && buffer.getLong(at) >= offset
+                && searched.canHold(buffer.getLong(at))
+                && buffer.getInt(at + RecordBatch.LENGTH_OFFSET) >= RecordBatch.HEADER_SIZE - RecordBatch.LOG_OVERHEAD
+                && buffer.get(at + RecordBatch.ATTRIBUTES_OFFSET) == 0;
     }
 
     private boolean isZeros() throws IOException {

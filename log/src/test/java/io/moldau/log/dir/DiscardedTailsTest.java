@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Fsynced records after the recovery point, with corruption that looks like a torn write.
@@ -40,6 +41,7 @@ class DiscardedTailsTest {
     private final SimulatedStorage storage = new SimulatedStorage(time, new Random(3));
     private int batchBytes;
     private int reportedCopies;
+    private boolean flushed;
 
     @Test
     void everyTruncatedByteSurvivesAnotherPowerLoss() throws IOException {
@@ -142,8 +144,76 @@ class DiscardedTailsTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"3, 1", "5, 1", "5, 2"})
+    void intactRecordsOfAFlushedTopicBecomeAStrayLog(int batches, int corrupt) throws IOException {
+        flushed = true;
+        writeAndLosePower(batches);
+        byte[] first = storage.readAll(FIRST);
+        Arrays.fill(first, corrupt * batchBytes, corrupt * batchBytes + 512, (byte) 0);
+        storage.overwrite(FIRST, first);
+
+        assertThat(open().getOrCreate(PARTITION, CONFIG).logEndOffset()).isEqualTo(corrupt);
+        storage.cutPower(SimulatedStorage.Unforced.LOST);
+        LogDirs dirs = open();
+        time.advanceMillis(Duration.ofDays(8).toMillis());
+        dirs.runMaintenance(time.milliseconds());
+
+        assertThat(strayBytes(dirs)).isEqualTo((long) (batches - corrupt) * batchBytes);
+    }
+
+    @Test
+    void anUnfinishedAppendToAFlushedTopicIsNoStrayLog() throws IOException {
+        flushed = true;
+        writeAndLosePower(3);
+        storage.overwrite(FIRST, Arrays.copyOf(storage.readAll(FIRST), 3 * batchBytes - 500));
+
+        LogDirs dirs = open();
+
+        assertThat(dirs.getOrCreate(PARTITION, CONFIG).logEndOffset()).isEqualTo(2);
+        assertThat(dirs.strays().get(DATA)).isEmpty();
+        assertThat(kept()).hasSize(1);
+    }
+
+    @Test
+    void aFlushedTopicIsNotTruncatedUntilItsIntactRecordsCanBeCopied() throws IOException {
+        flushed = true;
+        writeAndLosePower(3);
+        storage.flipBit(FIRST, 8L * 1000);
+        storage.overwrite(FIRST, Arrays.copyOf(storage.readAll(FIRST), 400_000));
+        storage.capacity(1_000_000);
+
+        try (LogDirs dirs = open()) {
+            assertThat(dirs.logs())
+                    .singleElement()
+                    .extracting(PartitionLog::refusal)
+                    .asString()
+                    .contains("Free more than 800000 bytes");
+        }
+        storage.capacity(100_000_000);
+
+        LogDirs dirs = open();
+        assertThat(dirs.getOrCreate(PARTITION, CONFIG).refusal()).isNull();
+        assertThat(strayBytes(dirs)).isEqualTo(400_000);
+    }
+
+    private long strayBytes(LogDirs dirs) throws IOException {
+        assertThat(dirs.strays().get(DATA)).hasSize(1);
+        Path folder = DATA.resolve(dirs.strays().get(DATA).getFirst());
+        long bytes = 0;
+        for (String name : storage.list(folder)) {
+            bytes += name.endsWith(SegmentFiles.LOG) ? storage.size(folder.resolve(name)) : 0;
+        }
+        return bytes;
+    }
+
     private void writeAndLosePower(int batches) throws IOException {
-        PartitionLog log = open().getOrCreate(PARTITION, CONFIG);
+        LogDirs dirs = open();
+        if (flushed) {
+            dirs.runMarks().registered(1);
+            dirs.runMarks().flushedTopics().update(List.of(PARTITION.topicId()), _ -> true);
+        }
+        PartitionLog log = dirs.getOrCreate(PARTITION, CONFIG);
         for (int i = 0; i < batches; i++) {
             var batch = new BatchBuilder()
                     .append(time.milliseconds(), null, new byte[2000])
