@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -72,11 +71,14 @@ final class TruncatedEntries {
     /// Keeps the applied metadata as a snapshot, and the entries after it. Durable on return.
     synchronized void keepAll(OwnLog log, long leaderTerm) throws IOException {
         AppliedMetadata.Position position = log.position();
-        String name = String.format(Locale.ROOT, "term-%010d-snapshot-%d", leaderTerm, position.index());
+        // The timestamp identifies the history. The checksum cannot: the order of records differs between runs.
+        long timestampMs = Math.max(0, position.image().provenance().timestampMs());
+        String name =
+                String.format(Locale.ROOT, "term-%010d-snapshot-%d-at-%d", leaderTerm, position.index(), timestampMs);
         Content image = image(position);
         Content later = entries(log, position.index() + 1);
         if (!snapshot.name().equals(name)) {
-            snapshot = plan(name, image);
+            snapshot = hasIntact(name + ".????????") ? new Copy(name, 0, 0) : Copy.of(name, image);
         }
         Copy entries = plan(name + "-entries", later);
         // The leader's snapshot is about as large. The voter would exit if they left no space for its log.
@@ -93,7 +95,7 @@ final class TruncatedEntries {
         store(entries, later);
         store(snapshot, image);
         snapshot = snapshot.stored();
-        deleteOldest("term-*-snapshot-*", List.of(entries.in(folder), snapshot.in(folder)));
+        deleteOldest("term-*-snapshot-*", name);
     }
 
     /// Durable on return.
@@ -104,7 +106,7 @@ final class TruncatedEntries {
             DurableDirectories.create(folder);
             deletePartialCopies();
             store(copy, content);
-            deleteOldest("term-*-offset-*", List.of(copy.in(folder)));
+            deleteOldest("term-*-offset-*", copy.name() + ".");
         }
     }
 
@@ -131,13 +133,23 @@ final class TruncatedEntries {
 
     private Copy plan(String name, Content content) throws IOException {
         Copy copy = Copy.of(name, content);
-        Path file = copy.in(folder);
-        try {
-            return Files.exists(file) && !hasWrongChecksum(file) ? copy.stored() : copy;
-        } catch (IOException e) {
-            LOG.warn("Could not read a copy of the metadata, so it is written again copy={}", file, e);
-            return copy;
+        return hasIntact(String.valueOf(copy.in(folder).getFileName())) ? copy.stored() : copy;
+    }
+
+    private boolean hasIntact(String glob) {
+        if (!Files.isDirectory(folder)) {
+            return false;
         }
+        try (var copies = Files.newDirectoryStream(folder, glob)) {
+            for (Path file : copies) {
+                if (!hasWrongChecksum(file)) {
+                    return true;
+                }
+            }
+        } catch (IOException e) {
+            LOG.warn("Could not read a copy of the metadata, so it is written again folder={}", folder, e);
+        }
+        return false;
     }
 
     /// False for the copies of earlier releases, whose names have none.
@@ -170,12 +182,16 @@ final class TruncatedEntries {
     /// Each kind has its own limit, or ordinary elections would evict committed metadata. By age, because terms
     /// decrease after a restore.
     ///
-    /// @param latest kept even if the clock was set back
-    private void deleteOldest(String glob, List<Path> latest) throws IOException {
+    /// @param latest the prefix of the new files, which are kept even if the clock was set back
+    private void deleteOldest(String glob, String latest) throws IOException {
         Map<Path, FileTime> written = new HashMap<>();
         try (var copies = Files.newDirectoryStream(folder, glob)) {
             for (Path file : copies) {
-                written.put(file, latest.contains(file) ? FileTime.from(Instant.MAX) : Files.getLastModifiedTime(file));
+                written.put(
+                        file,
+                        String.valueOf(file.getFileName()).startsWith(latest)
+                                ? FileTime.from(Instant.MAX)
+                                : Files.getLastModifiedTime(file));
             }
         }
         var newestFirst = Map.Entry.<Path, FileTime>comparingByValue().reversed();

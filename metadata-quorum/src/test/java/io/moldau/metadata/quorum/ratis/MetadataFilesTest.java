@@ -181,7 +181,7 @@ class MetadataFilesTest {
 
     @Test
     void aCopyOfEntriesIsReadAlthoughItsChecksumIsWrong() throws Exception {
-        String name = "term-0000000003-snapshot-20-entries.00000000";
+        String name = "term-0000000003-snapshot-20-at-5-entries.00000000";
         try (var out = Files.newOutputStream(data.resolve(name))) {
             entry(21).writeDelimitedTo(out);
             entry(22).writeDelimitedTo(out);

@@ -66,6 +66,31 @@ class TruncatedEntriesTest {
     }
 
     @Test
+    void aRestartDoesNotCopyTheSameMetadataAgain() throws Exception {
+        try (var quorum = new OperatedQuorum(root, Map.of()).founded()) {
+            var position = logWith(quorum, "kept").position();
+            var applied = new AppliedMetadata();
+            applied.reset(position.image(), position.index(), position.term());
+            OwnLog log = logOf(quorum, applied);
+            new TruncatedEntries(root).keepAll(log, 1);
+            Path copy = snapshots().getFirst();
+            // Another process writes other bytes. The checksum of no bytes is zero.
+            Files.delete(copy);
+            Path earlier = Files.createFile(Path.of(copy.toString().replaceFirst(".{8}$", "00000000")));
+
+            new TruncatedEntries(root).keepAll(log, 1);
+
+            assertThat(snapshots()).containsExactly(earlier);
+        }
+    }
+
+    private List<Path> snapshots() throws IOException {
+        return copies().stream()
+                .filter(it -> !it.toString().contains("-entries."))
+                .toList();
+    }
+
+    @Test
     void truncationsEvictOnlyOlderTruncations() throws Exception {
         try (var quorum = new OperatedQuorum(root, Map.of()).founded()) {
             OwnLog log = logWith(quorum, "kept");

@@ -37,10 +37,11 @@ public enum FileFormat {
     RAFT_MARK("(commit|vote|voters|log)\\.mark", 0, 0),
     /// Our entries, in Ratis' segments and in the copies of truncated ones.
     RAFT_ENTRY(
-            "log_\\d+-\\d+|log_inprogress_\\d+|term-\\d+-(offset-\\d+|snapshot--?\\d+-entries)(\\.[0-9a-f]{8})?", 1, 1),
+            "log_\\d+-\\d+|log_inprogress_\\d+|term-\\d+-(offset-\\d+|snapshot--?\\d+-at-\\d+-entries)(\\.[0-9a-f]{8})?",
+            1, 1),
     METADATA_SNAPSHOT(
             "((damaged\\.)?snapshot|prepared)\\.\\d+_\\d+|fetched\\.snapshot|metadata-snapshot"
-                    + "|term-\\d+-snapshot-\\d+(\\.[0-9a-f]{8})?",
+                    + "|term-\\d+-snapshot-\\d+(-at-\\d+\\.[0-9a-f]{8})?",
             1, 1),
 
     /// Kafka's formats, with Kafka's versions. `meta.properties` holds the stamp of a log directory.
