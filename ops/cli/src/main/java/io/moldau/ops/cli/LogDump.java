@@ -21,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,13 +44,15 @@ final class LogDump {
     private final LogStorage storage;
     private final boolean batches;
     private final boolean records;
+    private final boolean base64;
     private final Consumer<Map<String, Object>> to;
     private boolean damaged;
 
-    LogDump(LogStorage storage, boolean batches, boolean records, Consumer<Map<String, Object>> to) {
+    LogDump(LogStorage storage, boolean batches, boolean records, boolean base64, Consumer<Map<String, Object>> to) {
         this.storage = storage;
         this.batches = batches;
         this.records = records;
+        this.base64 = base64;
         this.to = to;
     }
 
@@ -257,6 +260,9 @@ final class LogDump {
                 Map<String, Object> thing = thing("record", "offset", record.offset(), "timestamp", record.timestamp());
                 if (batch.isControl()) {
                     thing.put("control", ControlRecord.parse(record));
+                } else if (base64) {
+                    putBase64(thing, "key", record.key());
+                    putBase64(thing, "value", record.value());
                 } else {
                     thing.put("key", text(record.key()));
                     thing.put("value", text(record.value()));
@@ -264,12 +270,30 @@ final class LogDump {
                 if (!record.headers().isEmpty()) {
                     thing.put(
                             "headers",
-                            record.headers().stream().map(LogDump::text).collect(Collectors.joining(",")));
+                            base64
+                                    ? record.headers().stream()
+                                            .map(LogDump::exact)
+                                            .toList()
+                                    : record.headers().stream()
+                                            .map(LogDump::text)
+                                            .collect(Collectors.joining(",")));
                 }
                 to.accept(thing);
             }
         } catch (MalformedMessageException e) {
             damage(log, position, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static Map<String, Object> exact(Header header) {
+        Map<String, Object> fields = new LinkedHashMap<>(Map.of("key", header.key()));
+        putBase64(fields, "value", header.value());
+        return fields;
+    }
+
+    private static void putBase64(Map<String, Object> fields, String name, @Nullable ByteBuffer bytes) {
+        if (bytes != null) {
+            fields.put(name + "Base64", text(Base64.getEncoder().encode(bytes.duplicate())));
         }
     }
 

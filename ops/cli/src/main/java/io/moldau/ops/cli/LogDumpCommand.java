@@ -45,6 +45,9 @@ final class LogDumpCommand implements Callable<Integer> {
     @Option(names = "--records", description = "Also print every record.")
     private boolean records;
 
+    @Option(names = "--base64", description = "Like --records, with exact bytes in Base64. Omits nulls.")
+    private boolean base64;
+
     @Option(names = "--json", description = "Print one line of JSON for each item.")
     private boolean json;
 
@@ -55,7 +58,8 @@ final class LogDumpCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         paths.forEach(NewerDirectories::refuse);
-        var dump = new LogDump(new NioLogStorage(), batches || records, records, this::print);
+        var dump =
+                new LogDump(new NioLogStorage(), batches || records || base64, records || base64, base64, this::print);
         for (Path path : paths) {
             try {
                 if (Files.isDirectory(path)) {

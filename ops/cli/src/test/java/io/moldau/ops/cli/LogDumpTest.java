@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.broker.api.data.BreakableStorage;
 import io.moldau.wire.record.BatchBuilder;
 import io.moldau.wire.record.Compression;
+import io.moldau.wire.record.Header;
 import io.moldau.wire.record.RecordBatch;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeEach;
@@ -87,7 +89,7 @@ class LogDumpTest {
         disk.failReadsAt(log, 0);
         var lines = new ArrayList<Map<String, Object>>();
 
-        new LogDump(disk, true, false, lines::add).file(log);
+        new LogDump(disk, true, false, false, lines::add).file(log);
 
         assertThat(lines).extracting(it -> it.get(LogDump.KIND)).containsExactly("DAMAGED", "batch");
         assertThat(lines.getLast()).containsEntry("baseOffset", 7L);
@@ -143,6 +145,24 @@ class LogDumpTest {
 
         assertThat(typed.run("log dump --records " + log)).isEqualTo(1);
         assertThat(typed.out()).contains("checksum: WRONG", "value: c").doesNotContain("inside a value");
+    }
+
+    @Test
+    void base64KeepsBinaryValuesAndOmitsNulls() throws Exception {
+        byte[] binary = {(byte) 0xff, 0};
+        var bytes = new ByteArrayOutputStream();
+        write(
+                bytes,
+                new BatchBuilder()
+                        .baseOffset(5)
+                        .append(1000, null, binary, List.of(new Header("h", ByteBuffer.wrap(binary))))
+                        .build());
+        Files.write(log, bytes.toByteArray());
+
+        assertThat(typed.run("log dump --base64 --json " + log)).isZero();
+        assertThat(typed.out().replace('"', '\''))
+                .containsIgnoringWhitespaces(
+                        "'timestamp':1000,'valueBase64':'/wA=','headers':[{'key':'h','valueBase64':'/wA='}]");
     }
 
     @Test
