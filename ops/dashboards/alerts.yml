@@ -479,7 +479,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} has set aside logs that the metadata does not know, or records from a corrupt log"
-          description: "They are kept in directories that end in -stray until you remove them. First check whether their topics should exist. `/ready` has the details."
+          description: "They are kept in directories that end in -stray until you remove them. First check whether their topics or records are missing. `/ready` has the details."
           runbook_url: "ops/docs/operations.md#moldaustraylogs"
       - alert: MoldauWaitingForController
         expr: "moldau_hazards{kind=\"waiting_for_controller\"} > 0"
@@ -549,7 +549,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} elects no leader for partitions whose replicas may have lost records"
+          summary: "{{ $labels.instance }} does not serve partitions whose replicas are corrupt or may have lost records"
           description: "Start the other replicas: the longest log is elected when all have reported. An unclean election decides without them and may lose records. `/ready` has the details."
           runbook_url: "ops/docs/operations.md#moldaunocompletereplica"
       - alert: MoldauCommittedRecordsAtRisk

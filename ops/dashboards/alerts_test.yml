@@ -1147,7 +1147,7 @@ tests:
               instance: "a:9644"
             exp_annotations:
               summary: "a:9644 has set aside logs that the metadata does not know, or records from a corrupt log"
-              description: "They are kept in directories that end in -stray until you remove them. First check whether their topics should exist. `/ready` has the details."
+              description: "They are kept in directories that end in -stray until you remove them. First check whether their topics or records are missing. `/ready` has the details."
               runbook_url: "ops/docs/operations.md#moldaustraylogs"
   - interval: 30s
     name: MoldauWaitingForController
@@ -1322,7 +1322,7 @@ tests:
               kind: "no_complete_replica"
               instance: "a:9644"
             exp_annotations:
-              summary: "a:9644 elects no leader for partitions whose replicas may have lost records"
+              summary: "a:9644 does not serve partitions whose replicas are corrupt or may have lost records"
               description: "Start the other replicas: the longest log is elected when all have reported. An unclean election decides without them and may lose records. `/ready` has the details."
               runbook_url: "ops/docs/operations.md#moldaunocompletereplica"
   - interval: 30s

@@ -52,10 +52,13 @@ class UnreadableReplicaTest {
             disk.failReadsAt(segment(), 0);
             cluster.start();
             await(() -> log(cluster).refusal() != null);
+            await(() ->
+                    cluster.hazards(2).all().stream().anyMatch(it -> it.text().contains("cannot be opened")));
 
             disk.endReadErrors();
 
             assertThat(produce(cluster, 1)).isOne();
+            await(() -> cluster.hazards(2).count(Hazard.NO_COMPLETE_REPLICA) == 0);
         }
     }
 

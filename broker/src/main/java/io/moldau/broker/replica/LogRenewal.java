@@ -3,6 +3,7 @@ package io.moldau.broker.replica;
 import io.moldau.common.ApiException;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
+import io.moldau.common.hazard.Hazard;
 import io.moldau.common.hazard.Hazards;
 import io.moldau.common.time.Time;
 import io.moldau.log.PartitionLog;
@@ -11,6 +12,7 @@ import io.moldau.log.storage.StorageException;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -38,6 +40,7 @@ public final class LogRenewal {
     private static final Logger LOG = LoggerFactory.getLogger(LogRenewal.class);
 
     private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final String SUBJECT = "corrupt logs";
 
     /// What there is to do for a replica without a usable log.
     enum Step {
@@ -104,6 +107,7 @@ public final class LogRenewal {
     private final RecoveryGate gate;
     private final KeptRecords kept;
     private final SetAsideLogs setAside;
+    private final Hazards hazards;
     private final Time time;
 
     /// The logs that the loader is about to set aside. Filled only when it is empty.
@@ -127,6 +131,7 @@ public final class LogRenewal {
         this.assignments = assignments;
         this.gate = gate;
         this.kept = kept;
+        this.hazards = hazards;
         this.time = time;
         this.setAside = new SetAsideLogs(logs, partitions, hazards, time);
     }
@@ -159,6 +164,26 @@ public final class LogRenewal {
         });
         partitions.retryOffline(gate);
         setAside.look();
+        reportRefused();
+    }
+
+    /// Such a replica can stay the leader, so the metadata shows no fault.
+    private void reportRefused() {
+        List<PartitionLog> refused = logs.watchedLogs().stream()
+                .filter(log -> log.refusal() != null && step(log.topicPartition()) == Step.KEEP)
+                .sorted(Comparator.comparing(log -> log.topicPartition().toString()))
+                .toList();
+        if (refused.isEmpty()) {
+            hazards.clear(Hazard.NO_COMPLETE_REPLICA, SUBJECT);
+            return;
+        }
+        PartitionLog first = refused.getFirst();
+        hazards.raise(
+                Hazard.NO_COMPLETE_REPLICA,
+                SUBJECT,
+                "The log of " + first.topicPartition() + " cannot be opened, and no other replica is in sync"
+                        + (refused.size() > 1 ? " (the broker's log names " + (refused.size() - 1) + " more)" : "")
+                        + ": " + first.refusal());
     }
 
     /// An eligible leader has every committed record, but cannot fetch past corrupt uncommitted ones to join the ISR.
