@@ -16,10 +16,11 @@ import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.OutOfDescriptorsException;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,8 +36,10 @@ final class DiscardedTails {
     private final DirectorySpace space;
     private final Consumer<Path> deleteLater;
     private final AtomicLong claimedBytes = new AtomicLong();
-    private volatile Set<Uuid> flushedTopics = Set.of();
     private volatile Consumer<Path> strayAdded = _ -> {};
+
+    /// Guarded by this. Read at the first tail, so that a clean start does not wait for it.
+    private @Nullable Predicate<Uuid> flushed;
 
     DiscardedTails(LogStorage storage, DirectorySpace space, Consumer<Path> deleteLater) {
         this.storage = storage;
@@ -45,12 +48,8 @@ final class DiscardedTails {
         this.deleteLater = deleteLater;
     }
 
-    /// Before any log is recovered.
-    ///
-    /// @param topics those whose records the previous process fsynced before it acknowledged them
     /// @param onStray gets the log directory when a tail has become a stray log in it
-    void protect(Set<Uuid> topics, Consumer<Path> onStray) {
-        flushedTopics = topics;
+    void reportStraysTo(Consumer<Path> onStray) {
         strayAdded = onStray;
     }
 
@@ -82,7 +81,7 @@ final class DiscardedTails {
     /// @throws OutOfDescriptorsException so that the recovery is repeated
     /// @throws IOException if intact records of a flushed topic cannot be kept, so the log must not be truncated
     void keep(TopicIdPartition partition, DiscardedTail tail, long nowMs) throws IOException {
-        if (flushedTopics.contains(partition.topicId()) && tail.hasIntactBatch()) {
+        if (wasFlushed(partition.topicId()) && tail.hasIntactBatch()) {
             keepAsStray(partition, tail, nowMs);
             return;
         }
@@ -113,11 +112,28 @@ final class DiscardedTails {
         }
     }
 
+    private synchronized boolean wasFlushed(Uuid topicId) throws OutOfDescriptorsException {
+        if (flushed == null) {
+            flushed = FlushedTopicFiles.mayBeListedIn(storage, logDir);
+        }
+        return flushed.test(topicId);
+    }
+
     /// One at a time, so that two copies do not count on the same free bytes.
     private synchronized void keepAsStray(TopicIdPartition id, DiscardedTail tail, long nowMs) throws IOException {
-        if (2L * tail.bytesToCopy() > storage.usableBytes(logDir)) {
+        if (tail.bytesToCopy() > Math.max(space.spareBytes(), storage.usableBytes(logDir) / 2)) {
             throw lacksSpace(tail);
         }
+        Path folder = space.whileCopying(() -> moveToStray(id, tail, nowMs));
+        LOG.error(
+                "Intact records of a flushed topic follow a corrupt batch, and are set aside partition={} offset={}"
+                        + " folder={}",
+                id.topicPartition(),
+                tail.offset(),
+                folder);
+    }
+
+    private Path moveToStray(TopicIdPartition id, DiscardedTail tail, long nowMs) throws IOException {
         Path folder = unusedName(ms -> FolderNames.tailName(id.topicPartition(), ms), nowMs);
         // Under this name the next start deletes what a crash leaves unfinished.
         Path unfinished = logDir.resolve(FolderNames.deletionName(id.topicPartition(), new Uuid(nowMs, tail.offset())));
@@ -136,18 +152,16 @@ final class DiscardedTails {
             storage.deleteTree(unfinished);
             throw DiskException.isFull(e) ? lacksSpace(tail) : e;
         }
-        LOG.error(
-                "Intact records of a flushed topic follow a corrupt batch, and are set aside partition={} offset={}"
-                        + " folder={}",
-                id.topicPartition(),
-                tail.offset(),
-                folder);
+        // Returns the space of the copy.
+        tail.segment().cutAt(tail.position());
+        return folder;
     }
 
     private CorruptLogException lacksSpace(DiscardedTail tail) {
         return new CorruptLogException("'" + tail.segment().path() + "' is corrupt at byte " + tail.position()
                 + ", and there is no space to set aside the records after it, which may have been acknowledged."
-                + " Free more than " + 2L * tail.bytesToCopy() + " bytes in " + logDir + " and restart the broker. "
+                + " Free more than " + 2L * tail.bytesToCopy() + " bytes in " + logDir + " and restart the broker."
+                + " Keep moldau.durability=flushed until then, or the restart discards them. "
                 + CorruptLogException.KEEP_FILES);
     }
 

@@ -205,14 +205,13 @@ public final class LogDirs implements AutoCloseable {
                 metrics.directoryOffline(directory.path());
                 continue;
             }
+            directory.discarded().reportStraysTo(dirs.strayFolders::added);
             dirs.adopt(directory, found);
         }
         if (dirs.directories.stream().noneMatch(LogDirectory::isOnline)) {
             throw new IOException("No log directory can be used: " + directories, failure);
         }
         dirs.runMarks = new RunMarks(storage, dirs.directories);
-        var flushed = dirs.runMarks.flushedTopics().previous().orElse(Set.of());
-        dirs.directories.forEach(it -> it.discarded().protect(flushed, dirs.strayFolders::added));
         found.finish(dirs.trash);
         dirs.resumeMoves();
         dirs.recovery = dirs.beginRecovery(runner);

@@ -1,6 +1,7 @@
 package io.moldau.log.recovery;
 
 import io.moldau.log.segment.LogSegment;
+import io.moldau.log.storage.DiskException;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -37,12 +38,17 @@ public record DiscardedTail(LogSegment segment, int position, long offset, List<
     /// doubt.
     public boolean hasIntactBatch() throws IOException {
         var scan = BatchScan.streaming(BUFFER_BYTES);
-        for (LogSegment next : later) {
-            if (hasIntactBatch(next, 0, scan)) {
-                return true;
+        try {
+            for (LogSegment next : later) {
+                if (hasIntactBatch(next, 0, scan)) {
+                    return true;
+                }
             }
+            return hasIntactBatch(segment, position, scan);
+        } catch (DiskException e) {
+            e.throwUnlessReadError();
+            return true;
         }
-        return hasIntactBatch(segment, position, scan);
     }
 
     /// Tries every byte, because the torn batch may have lost its length.
@@ -54,7 +60,7 @@ public record DiscardedTail(LogSegment segment, int position, long offset, List<
             int read = searched.file().read(buffer.clear(), start);
             for (int i = 0; i + RecordBatch.HEADER_SIZE <= read; i++) {
                 int at = (int) start + i;
-                if (isHeader(buffer, i, searched)
+                if (isHeader(buffer, i, searched, size - at)
                         && (++candidates > MAX_CANDIDATES
                                 || scan.scan(searched, at, size, true, (_, next) -> next == at) > at)) {
                     return true;
@@ -64,12 +70,20 @@ public record DiscardedTail(LogSegment segment, int position, long offset, List<
         return false;
     }
 
-    private boolean isHeader(ByteBuffer buffer, int at, LogSegment searched) {
-        return buffer.get(at + RecordBatch.MAGIC_OFFSET) == RecordBatch.MAGIC_V2
-                && buffer.getLong(at) >= offset
+    /// Strict enough to reject arrays of small integers in a value.
+    private boolean isHeader(ByteBuffer buffer, int at, LogSegment searched, int bytesLeft) {
+        if (buffer.get(at + RecordBatch.MAGIC_OFFSET) != RecordBatch.MAGIC_V2) {
+            return false;
+        }
+        long size = (long) buffer.getInt(at + RecordBatch.LENGTH_OFFSET) + RecordBatch.LOG_OVERHEAD;
+        int records = buffer.getInt(at + RecordBatch.RECORD_COUNT_OFFSET);
+        return buffer.getLong(at) >= offset
                 && searched.canHold(buffer.getLong(at))
-                && buffer.getInt(at + RecordBatch.LENGTH_OFFSET) >= RecordBatch.HEADER_SIZE - RecordBatch.LOG_OVERHEAD
-                && buffer.get(at + RecordBatch.ATTRIBUTES_OFFSET) == 0;
+                && size > RecordBatch.HEADER_SIZE
+                && size <= bytesLeft
+                && buffer.get(at + RecordBatch.ATTRIBUTES_OFFSET) == 0
+                && records > 0
+                && records <= buffer.getInt(at + RecordBatch.LAST_OFFSET_DELTA_OFFSET) + 1L;
     }
 
     private boolean isZeros() throws IOException {

@@ -439,6 +439,7 @@ public final class LogLoader {
         bytesScanned += soundEnd - position;
         if (soundEnd < size) {
             refuseIfShort(walk.nextOffset, segment, soundEnd);
+            keepTail(index, soundEnd, walk);
             bytesCut += size - soundEnd;
             LOG.warn(
                     "Truncating the log after its last valid batch file={} position={} bytes={} offset={}",
@@ -446,7 +447,6 @@ public final class LogLoader {
                     soundEnd,
                     size - soundEnd,
                     walk.nextOffset);
-            keepTail(index, soundEnd, walk);
             segment.cutAt(soundEnd);
             dropSegmentsBehind(index);
         }

@@ -69,6 +69,7 @@ public final class DirectorySpace {
     private volatile long timesFull;
     private volatile MarkSettings lastSettings = MarkSettings.DEFAULTS;
     private volatile int logCount;
+    private volatile long usableBeforeCopy;
     private volatile BooleanSupplier mayReserve = () -> true;
 
     // Guarded by this.
@@ -292,13 +293,27 @@ public final class DirectorySpace {
     public State look(MarkSettings settings, long nowMs) {
         lastSettings = settings;
         try {
+            // Before and after, because a copy may begin or end meanwhile.
+            long beforeCopy = usableBeforeCopy;
             long usable = storage.usableBytes(path);
+            long borrowed = Math.max(0, Math.max(beforeCopy, usableBeforeCopy) - usable);
             long total = storage.totalBytes(path);
-            return decide(marks(total), usable, total, nowMs);
+            return decide(marks(total), usable, borrowed, total, nowMs);
         } catch (IOException e) {
             // Whoever writes there will be told; this is not the place to judge a disk.
             LOG.debug("Could not read the free disk space path={}", path, e);
             return state;
+        }
+    }
+
+    /// Runs a copy that then frees its original, and keeps it from lowering the level: that would purge the trash, and
+    /// last until more space is free than before. One at a time.
+    public <T> T whileCopying(Step<T> copy) throws IOException {
+        usableBeforeCopy = storage.usableBytes(path);
+        try {
+            return copy.run();
+        } finally {
+            usableBeforeCopy = 0;
         }
     }
 
@@ -346,7 +361,8 @@ public final class DirectorySpace {
         return settings.reserveBytes() < 0 ? marks.withReserveFor(logCount, totalBytes) : marks;
     }
 
-    private synchronized State decide(SpaceMarks marks, long usable, long total, long nowMs) throws IOException {
+    private synchronized State decide(SpaceMarks marks, long usable, long borrowed, long total, long nowMs)
+            throws IOException {
         // Further failures do not extend the wait: only the check at its end renews the limit for commits.
         if (ranOut && fullUntilMs == Long.MIN_VALUE) {
             fullUntilMs = nowMs + FULL_MS;
@@ -357,8 +373,9 @@ public final class DirectorySpace {
         State before = state;
         long held = reserve.heldBytes();
         long lacking = Math.max(0, marks.reserveBytes() - held);
-        SpaceLevel level =
-                nowMs < fullUntilMs ? SpaceLevel.FULL : marks.next(before.level(), Math.max(0, usable - lacking));
+        SpaceLevel level = nowMs < fullUntilMs
+                ? SpaceLevel.FULL
+                : marks.next(before.level(), Math.max(0, usable + borrowed - lacking));
         boolean reserving = mayReserve.getAsBoolean();
         // A failed attempt releases the last part too, and with a full mark of 0 a short disk can have no space at all.
         boolean fits =

@@ -10,6 +10,9 @@ import io.moldau.log.LogMetrics;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.segment.SegmentFiles;
+import io.moldau.log.space.DirectorySpace;
+import io.moldau.log.space.MarkSettings;
+import io.moldau.log.space.SpaceLevel;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.MockTime;
 import io.moldau.testing.StagesFaults;
@@ -181,7 +184,7 @@ class DiscardedTailsTest {
         writeAndLosePower(3);
         storage.flipBit(FIRST, 8L * 1000);
         storage.overwrite(FIRST, Arrays.copyOf(storage.readAll(FIRST), 400_000));
-        storage.capacity(1_000_000);
+        storage.capacity(800_000);
 
         try (LogDirs dirs = open()) {
             assertThat(dirs.logs())
@@ -195,6 +198,43 @@ class DiscardedTailsTest {
         LogDirs dirs = open();
         assertThat(dirs.getOrCreate(PARTITION, CONFIG).refusal()).isNull();
         assertThat(strayBytes(dirs)).isEqualTo(400_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"large", "bad sector", "corrupt list"})
+    void aFlushedTopicOpensWithItsTailKept(String obstacle) throws IOException {
+        flushed = true;
+        writeAndLosePower(5);
+        storage.flipBit(FIRST, 8L * 1000);
+        switch (obstacle) {
+            case "large" -> {
+                storage.overwrite(FIRST, Arrays.copyOf(storage.readAll(FIRST), 400_000));
+                storage.capacity(1_100_000);
+            }
+            case "bad sector" -> storage.failReadsAt(SECOND, 4100);
+            default -> storage.flipBit(DATA.resolve(FlushedTopicFiles.FILE_NAME), 3);
+        }
+        long bytes = storage.size(FIRST) + storage.size(SECOND);
+
+        LogDirs dirs = open();
+
+        assertThat(dirs.getOrCreate(PARTITION, CONFIG).refusal()).isNull();
+        assertThat(strayBytes(dirs)).isEqualTo(bytes);
+    }
+
+    @Test
+    void aCopyThatFreesItsOriginalDoesNotLowerTheSpaceLevel() throws IOException {
+        storage.createDirectories(DATA);
+        storage.capacity(1_000_000);
+        var space = new DirectorySpace(storage, DATA);
+
+        SpaceLevel during = space.whileCopying(() -> {
+            storage.replace(DATA.resolve("copy"), new byte[900_000], true);
+            return space.look(MarkSettings.DEFAULTS, 0).level();
+        });
+
+        assertThat(during).isEqualTo(SpaceLevel.AMPLE);
+        assertThat(space.look(MarkSettings.DEFAULTS, 0).level()).isNotEqualTo(SpaceLevel.AMPLE);
     }
 
     private long strayBytes(LogDirs dirs) throws IOException {
