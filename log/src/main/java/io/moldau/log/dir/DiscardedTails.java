@@ -20,7 +20,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,9 +36,7 @@ final class DiscardedTails {
     private final Consumer<Path> deleteLater;
     private final AtomicLong claimedBytes = new AtomicLong();
     private volatile Consumer<Path> strayAdded = _ -> {};
-
-    /// Guarded by this. Read at the first tail, so that a clean start does not wait for it.
-    private @Nullable Predicate<Uuid> flushed;
+    private volatile Predicate<Uuid> flushed = _ -> false;
 
     DiscardedTails(LogStorage storage, DirectorySpace space, Consumer<Path> deleteLater) {
         this.storage = storage;
@@ -48,8 +45,11 @@ final class DiscardedTails {
         this.deleteLater = deleteLater;
     }
 
+    /// Before any log is recovered, and before this process rewrites the list of flushed topics.
+    ///
     /// @param onStray gets the log directory when a tail has become a stray log in it
-    void reportStraysTo(Consumer<Path> onStray) {
+    void open(Consumer<Path> onStray) {
+        flushed = FlushedTopicFiles.mayBeListedIn(storage, logDir);
         strayAdded = onStray;
     }
 
@@ -81,7 +81,7 @@ final class DiscardedTails {
     /// @throws OutOfDescriptorsException so that the recovery is repeated
     /// @throws IOException if intact records of a flushed topic cannot be kept, so the log must not be truncated
     void keep(TopicIdPartition partition, DiscardedTail tail, long nowMs) throws IOException {
-        if (wasFlushed(partition.topicId()) && tail.hasIntactBatch()) {
+        if (flushed.test(partition.topicId()) && tail.hasIntactBatch()) {
             keepAsStray(partition, tail, nowMs);
             return;
         }
@@ -112,19 +112,8 @@ final class DiscardedTails {
         }
     }
 
-    private synchronized boolean wasFlushed(Uuid topicId) throws OutOfDescriptorsException {
-        if (flushed == null) {
-            flushed = FlushedTopicFiles.mayBeListedIn(storage, logDir);
-        }
-        return flushed.test(topicId);
-    }
-
-    /// One at a time, so that two copies do not count on the same free bytes.
-    private synchronized void keepAsStray(TopicIdPartition id, DiscardedTail tail, long nowMs) throws IOException {
-        if (tail.bytesToCopy() > Math.max(space.spareBytes(), storage.usableBytes(logDir) / 2)) {
-            throw lacksSpace(tail);
-        }
-        Path folder = space.whileCopying(() -> moveToStray(id, tail, nowMs));
+    private void keepAsStray(TopicIdPartition id, DiscardedTail tail, long nowMs) throws IOException {
+        Path folder = space.whileCopying(tail.bytesToCopy(), () -> moveToStray(id, tail, nowMs));
         LOG.error(
                 "Intact records of a flushed topic follow a corrupt batch, and are set aside partition={} offset={}"
                         + " folder={}",
@@ -134,9 +123,11 @@ final class DiscardedTails {
     }
 
     private Path moveToStray(TopicIdPartition id, DiscardedTail tail, long nowMs) throws IOException {
+        if (tail.bytesToCopy() > Math.max(space.spareBytes(), storage.usableBytes(logDir) / 2)) {
+            throw lacksSpace(tail);
+        }
         Path folder = unusedName(ms -> FolderNames.tailName(id.topicPartition(), ms), nowMs);
-        // Under this name the next start deletes what a crash leaves unfinished.
-        Path unfinished = logDir.resolve(FolderNames.deletionName(id.topicPartition(), new Uuid(nowMs, tail.offset())));
+        Path unfinished = logDir.resolve(FolderNames.UNFINISHED_TAIL);
         try {
             storage.deleteTree(unfinished);
             storage.createDirectories(unfinished);

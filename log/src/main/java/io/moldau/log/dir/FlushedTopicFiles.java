@@ -4,7 +4,6 @@ import io.moldau.common.Uuid;
 import io.moldau.common.disk.FileFormat;
 import io.moldau.log.dir.RunMarks.Previous;
 import io.moldau.log.storage.LogStorage;
-import io.moldau.log.storage.OutOfDescriptorsException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -96,15 +95,12 @@ public final class FlushedTopicFiles {
     }
 
     /// For a decision to keep data, so an outdated or corrupt list counts, and an unreadable one has every topic.
-    static Predicate<Uuid> mayBeListedIn(LogStorage storage, Path directory) throws OutOfDescriptorsException {
+    static Predicate<Uuid> mayBeListedIn(LogStorage storage, Path directory) {
         Path file = directory.resolve(FILE_NAME);
         try {
             byte[] content = storage.existsOrThrow(file) ? storage.readAll(file) : new byte[0];
-            var lines = Set.copyOf(
-                    new String(content, StandardCharsets.US_ASCII).lines().toList());
-            return id -> lines.contains(id.toString());
-        } catch (OutOfDescriptorsException e) {
-            throw e;
+            var text = new String(content, StandardCharsets.US_ASCII);
+            return id -> text.contains(id.toString());
         } catch (IOException e) {
             LOG.warn(
                     "The list of flushed topics cannot be read, so intact records of all topics are kept file={}",

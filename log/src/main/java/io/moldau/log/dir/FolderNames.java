@@ -20,6 +20,9 @@ final class FolderNames {
     private static final Pattern DAMAGED = Pattern.compile("(.+)\\.(damaged|discarded)([0-9a-f]{16})" + STRAY_SUFFIX);
     private static final long DAMAGED_KEPT_MS = TimeUnit.DAYS.toMillis(7);
 
+    /// The copy of a tail while it is written, when its log still has the original. Any release deletes it at a start.
+    static final String UNFINISHED_TAIL = "tail-0.unfinished" + DELETE_SUFFIX;
+
     private FolderNames() {}
 
     /// The name a partition's directory gets before it is deleted; never longer than a file name may be.

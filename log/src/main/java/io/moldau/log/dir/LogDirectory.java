@@ -172,6 +172,11 @@ final class LogDirectory implements LogJournal {
         Map<TopicPartition, Long> logStarts = Map.of();
         Map<TopicPartition, Long> highWatermarks = Map.of();
         for (var name : storage.list(path)) {
+            if (name.equals(FolderNames.UNFINISHED_TAIL)) {
+                // Not in the background, because the recovery needs its space and its name.
+                storage.deleteTree(path.resolve(name));
+                continue;
+            }
             if (FolderNames.expires(name) || CorruptLog.isName(name)) {
                 leftovers.add(path.resolve(name));
                 continue;

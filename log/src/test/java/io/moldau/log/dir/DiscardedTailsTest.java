@@ -201,7 +201,7 @@ class DiscardedTailsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"large", "bad sector", "corrupt list"})
+    @ValueSource(strings = {"large", "bad sector", "killed copy", "corrupt list"})
     void aFlushedTopicOpensWithItsTailKept(String obstacle) throws IOException {
         flushed = true;
         writeAndLosePower(5);
@@ -209,6 +209,12 @@ class DiscardedTailsTest {
         switch (obstacle) {
             case "large" -> {
                 storage.overwrite(FIRST, Arrays.copyOf(storage.readAll(FIRST), 400_000));
+                storage.capacity(1_100_000);
+            }
+            case "killed copy" -> {
+                storage.overwrite(FIRST, Arrays.copyOf(storage.readAll(FIRST), 400_000));
+                storage.createDirectories(DATA.resolve(FolderNames.UNFINISHED_TAIL));
+                storage.replace(DATA.resolve(FolderNames.UNFINISHED_TAIL).resolve("part"), new byte[390_000], true);
                 storage.capacity(1_100_000);
             }
             case "bad sector" -> storage.failReadsAt(SECOND, 4100);
@@ -222,19 +228,22 @@ class DiscardedTailsTest {
         assertThat(strayBytes(dirs)).isEqualTo(bytes);
     }
 
-    @Test
-    void aCopyThatFreesItsOriginalDoesNotLowerTheSpaceLevel() throws IOException {
-        storage.createDirectories(DATA);
+    @ParameterizedTest
+    @CsvSource({"900000, true", "1000, false"})
+    void onlyTheBytesOfACopyAreIgnoredByTheDirectoriesOfItsVolume(long copyBytes, boolean ample) throws IOException {
         storage.capacity(1_000_000);
-        var space = new DirectorySpace(storage, DATA);
+        Path otherPath = Path.of("/other");
+        LogDirs dirs = LogDirs.open(
+                List.of(DATA, otherPath), storage, time, LogDirsConfig.defaults(new Random(1)), new LogMetrics() {});
+        DirectorySpace other = dirs.directoryAt(otherPath).space();
 
-        SpaceLevel during = space.whileCopying(() -> {
+        SpaceLevel during = dirs.directoryAt(DATA).space().whileCopying(copyBytes, () -> {
             storage.replace(DATA.resolve("copy"), new byte[900_000], true);
-            return space.look(MarkSettings.DEFAULTS, 0).level();
+            return other.look(MarkSettings.DEFAULTS, 0).level();
         });
 
-        assertThat(during).isEqualTo(SpaceLevel.AMPLE);
-        assertThat(space.look(MarkSettings.DEFAULTS, 0).level()).isNotEqualTo(SpaceLevel.AMPLE);
+        assertThat(during == SpaceLevel.AMPLE).isEqualTo(ample);
+        assertThat(other.look(MarkSettings.DEFAULTS, 0).level()).isNotEqualTo(SpaceLevel.AMPLE);
     }
 
     private long strayBytes(LogDirs dirs) throws IOException {
