@@ -259,7 +259,8 @@ final class Membership {
                         throw new ApiException(
                                 Errors.INVALID_VOTER_KEY,
                                 "The controller at " + voter.host() + ":" + voter.port() + " is not " + voter.key()
-                                        + " of this cluster, or cannot open its log.");
+                                        + " of this cluster, or cannot open its log."
+                                        + " In that case it has logged the cause and the remedy.");
                     }
                     return null;
                 });

@@ -637,7 +637,8 @@ public final class RatisQuorum implements MetadataQuorum {
                 if (member.serving == null) {
                     closeLog();
                 }
-                answer.completeExceptionally(e);
+                // The leader would report an exception as a timeout.
+                answer.complete(ByteBuffer.allocate(1));
             }
         });
         return answer;

@@ -3,13 +3,13 @@ package io.moldau.metadata.quorum.ratis;
 import static io.moldau.metadata.quorum.ratis.OperatedQuorum.IDS;
 import static io.moldau.metadata.quorum.ratis.OperatedQuorum.holds;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.common.MoldauVersion;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.metadata.quorum.transport.RaftMessage;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -150,12 +150,17 @@ class UnconfirmedRemovalTest {
         var response =
                 sendToThird(RaftMessage.PREPARE_TO_JOIN, quorum.asNewVoter(3).key());
 
-        assertThatThrownBy(response::join).hasStackTraceContaining(TruncatedEntries.FOLDER);
+        assertThat(response.join().get()).isZero();
         assertThat(third.quorum.whenRetired()).isNotDone();
+        Files.delete(copies);
+        assertThat(sendToThird(RaftMessage.PREPARE_TO_JOIN, quorum.asNewVoter(3).key())
+                        .join()
+                        .get())
+                .isOne();
     }
 
     /// In the leader's name, which sends nothing if it steps down during the change.
-    private CompletableFuture<?> sendToThird(RaftMessage kind, String key) throws Exception {
+    private CompletableFuture<ByteBuffer> sendToThird(RaftMessage kind, String key) throws Exception {
         var leader = quorum.awaitLeader();
         var voter = quorum.asNewVoter(3);
         var note = new PeerNote(0, leader.key(), key, 0, -1).encode();
