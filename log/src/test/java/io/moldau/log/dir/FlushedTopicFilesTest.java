@@ -60,7 +60,7 @@ class FlushedTopicFilesTest {
     @Test
     void aCorruptOrUnreadableFileListsNoTopic() throws IOException {
         run(5, EARLIER, FIRST);
-        disk.failReadsAt(FILE, 0, 1);
+        disk.failReadsAt(FILE, 0, 2);
         assertThat(previous(FIRST)).contains(Set.of());
 
         disk.flipBit(FILE, 3);
