@@ -550,7 +550,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} does not serve partitions whose replicas are corrupt or may have lost records"
-          description: "Start the other replicas: the longest log is elected when all have reported. An unclean election decides without them and may lose records. `/ready` has the details."
+          description: "Start the other replicas: the longest log is elected when all have reported. An unclean election decides without them and may lose records. `/ready` has the details, and the remedy for a log that cannot be opened."
           runbook_url: "ops/docs/operations.md#moldaunocompletereplica"
       - alert: MoldauCommittedRecordsAtRisk
         expr: "moldau_hazards{kind=\"committed_records_at_risk\"} > 0"

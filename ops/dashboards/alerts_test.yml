@@ -1323,7 +1323,7 @@ tests:
               instance: "a:9644"
             exp_annotations:
               summary: "a:9644 does not serve partitions whose replicas are corrupt or may have lost records"
-              description: "Start the other replicas: the longest log is elected when all have reported. An unclean election decides without them and may lose records. `/ready` has the details."
+              description: "Start the other replicas: the longest log is elected when all have reported. An unclean election decides without them and may lose records. `/ready` has the details, and the remedy for a log that cannot be opened."
               runbook_url: "ops/docs/operations.md#moldaunocompletereplica"
   - interval: 30s
     name: MoldauCommittedRecordsAtRisk
