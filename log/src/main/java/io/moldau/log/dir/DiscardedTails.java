@@ -30,11 +30,16 @@ final class DiscardedTails {
 
     private static final Logger LOG = LoggerFactory.getLogger(DiscardedTails.class);
 
+    /// A disk that is short of space still takes such a fraction of its free space, or the writes in progress at an
+    /// ordinary power loss could keep a log offline.
+    private static final int SMALL_COPY_DIVISOR = 16;
+
     private final LogStorage storage;
     private final Path logDir;
     private final DirectorySpace space;
     private final Consumer<Path> deleteLater;
     private final AtomicLong claimedBytes = new AtomicLong();
+    private final Object unfinishedLock = new Object();
     private volatile Consumer<Path> strayAdded = _ -> {};
     private volatile Predicate<Uuid> flushed = _ -> false;
 
@@ -64,10 +69,15 @@ final class DiscardedTails {
         /// A disk that is short of space deletes these folders, and purges the trash.
         @Override
         public void require(long bytes) throws IOException {
-            own += bytes;
-            if (claimedBytes.addAndGet(bytes) > space.spareBytes()) {
+            if (!add(bytes)) {
                 throw new IOException("a copy of " + bytes + " bytes would leave the disk short of space");
             }
+        }
+
+        /// @return whether all copies in progress fit
+        boolean add(long bytes) throws IOException {
+            own += bytes;
+            return claimedBytes.addAndGet(bytes) <= space.spareBytes();
         }
 
         @Override
@@ -113,7 +123,16 @@ final class DiscardedTails {
     }
 
     private void keepAsStray(TopicIdPartition id, DiscardedTail tail, long nowMs) throws IOException {
-        Path folder = space.whileCopying(tail.bytesToCopy(), () -> moveToStray(id, tail, nowMs));
+        Path folder;
+        synchronized (unfinishedLock) {
+            try (var claim = new Claim()) {
+                int bytes = tail.bytesToCopy();
+                if (!claim.add(bytes) && bytes > storage.usableBytes(logDir) / SMALL_COPY_DIVISOR) {
+                    throw lacksSpace(tail);
+                }
+                folder = moveToStray(id, tail, nowMs);
+            }
+        }
         LOG.error(
                 "Intact records of a flushed topic follow a corrupt batch, and are set aside partition={} offset={}"
                         + " folder={}",
@@ -123,9 +142,6 @@ final class DiscardedTails {
     }
 
     private Path moveToStray(TopicIdPartition id, DiscardedTail tail, long nowMs) throws IOException {
-        if (tail.bytesToCopy() > Math.max(space.spareBytes(), storage.usableBytes(logDir) / 2)) {
-            throw lacksSpace(tail);
-        }
         Path folder = unusedName(ms -> FolderNames.tailName(id.topicPartition(), ms), nowMs);
         Path unfinished = logDir.resolve(FolderNames.UNFINISHED_TAIL);
         try {
@@ -148,10 +164,12 @@ final class DiscardedTails {
         return folder;
     }
 
-    private CorruptLogException lacksSpace(DiscardedTail tail) {
+    private CorruptLogException lacksSpace(DiscardedTail tail) throws IOException {
+        long bytes = tail.bytesToCopy();
+        long missing = Math.min(2 * bytes + Math.max(0, -space.spareBytes()), SMALL_COPY_DIVISOR * bytes);
         return new CorruptLogException("'" + tail.segment().path() + "' is corrupt at byte " + tail.position()
                 + ", and there is no space to set aside the records after it, which may have been acknowledged."
-                + " Free more than " + 2L * tail.bytesToCopy() + " bytes in " + logDir + " and restart the broker."
+                + " Free another " + missing + " bytes in " + logDir + " and restart the broker."
                 + " Keep moldau.durability=flushed until then, or the restart discards them. "
                 + CorruptLogException.KEEP_FILES);
     }

@@ -15,7 +15,6 @@ import io.moldau.log.RecordMemory;
 import io.moldau.log.WatchList;
 import io.moldau.log.producer.ProducerMemory;
 import io.moldau.log.segment.SegmentMemory;
-import io.moldau.log.space.BorrowedSpace;
 import io.moldau.log.space.DirectorySpace;
 import io.moldau.log.space.SpaceLevel;
 import io.moldau.log.storage.LogStorage;
@@ -193,7 +192,6 @@ public final class LogDirs implements AutoCloseable {
                 new SegmentMemory(config.memory().share(MemoryUse.SEGMENTS)));
         var dirs = new LogDirs(environment, config);
         var found = new FoundLogs(storage, dirs.new Directories(), dirs.logs, dirs.missingFolders);
-        var borrowed = new BorrowedSpace();
         IOException failure = null;
         for (var path : directories) {
             var absolute = path.toAbsolutePath().normalize();
@@ -207,7 +205,6 @@ public final class LogDirs implements AutoCloseable {
                 metrics.directoryOffline(directory.path());
                 continue;
             }
-            directory.space().share(borrowed);
             directory.discarded().open(dirs.strayFolders::added);
             dirs.adopt(directory, found);
         }

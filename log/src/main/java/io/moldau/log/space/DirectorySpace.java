@@ -69,7 +69,6 @@ public final class DirectorySpace {
     private volatile long timesFull;
     private volatile MarkSettings lastSettings = MarkSettings.DEFAULTS;
     private volatile int logCount;
-    private volatile BorrowedSpace copies = new BorrowedSpace();
     private volatile BooleanSupplier mayReserve = () -> true;
 
     // Guarded by this.
@@ -293,28 +292,14 @@ public final class DirectorySpace {
     public State look(MarkSettings settings, long nowMs) {
         lastSettings = settings;
         try {
-            // Before and after, because a copy may begin or end meanwhile.
-            long borrowedBefore = copies.bytes();
             long usable = storage.usableBytes(path);
-            long borrowed = Math.max(borrowedBefore, copies.bytes());
             long total = storage.totalBytes(path);
-            return decide(marks(total), usable, borrowed, total, nowMs);
+            return decide(marks(total), usable, total, nowMs);
         } catch (IOException e) {
             // Whoever writes there will be told; this is not the place to judge a disk.
             LOG.debug("Could not read the free disk space path={}", path, e);
             return state;
         }
-    }
-
-    /// Runs a copy that then frees its original, and keeps it from lowering the level: that would purge the trash, and
-    /// last until more space is free than before. One at a time.
-    public <T> T whileCopying(long bytes, Step<T> copy) throws IOException {
-        return copies.during(bytes, copy);
-    }
-
-    /// Before any [#whileCopying].
-    public void share(BorrowedSpace ofAllDirectories) {
-        copies = ofAllDirectories;
     }
 
     /// How much can be written before space is short; by the default limits until the first [#look].
@@ -361,8 +346,7 @@ public final class DirectorySpace {
         return settings.reserveBytes() < 0 ? marks.withReserveFor(logCount, totalBytes) : marks;
     }
 
-    private synchronized State decide(SpaceMarks marks, long usable, long borrowed, long total, long nowMs)
-            throws IOException {
+    private synchronized State decide(SpaceMarks marks, long usable, long total, long nowMs) throws IOException {
         // Further failures do not extend the wait: only the check at its end renews the limit for commits.
         if (ranOut && fullUntilMs == Long.MIN_VALUE) {
             fullUntilMs = nowMs + FULL_MS;
@@ -374,7 +358,7 @@ public final class DirectorySpace {
         long held = reserve.heldBytes();
         long lacking = Math.max(0, marks.reserveBytes() - held);
         SpaceLevel level =
-                nowMs < fullUntilMs ? SpaceLevel.FULL : levelAfter(before.level(), marks, usable - lacking, borrowed);
+                nowMs < fullUntilMs ? SpaceLevel.FULL : marks.next(before.level(), Math.max(0, usable - lacking));
         boolean reserving = mayReserve.getAsBoolean();
         // A failed attempt releases the last part too, and with a full mark of 0 a short disk can have no space at all.
         boolean fits =
@@ -410,16 +394,6 @@ public final class DirectorySpace {
         nearReserve = withinMargin || nowMs < fullUntilMs;
         untested = waitsForTest;
         return now;
-    }
-
-    /// Borrowed bytes may be unwritten or on another volume, so they never improve the level.
-    private static SpaceLevel levelAfter(SpaceLevel before, SpaceMarks marks, long free, long borrowed) {
-        SpaceLevel measured = marks.next(before, Math.max(0, free));
-        if (measured.compareTo(before) <= 0) {
-            return measured;
-        }
-        SpaceLevel withoutCopy = marks.next(before, Math.max(0, free + borrowed));
-        return withoutCopy.compareTo(before) > 0 ? withoutCopy : before;
     }
 
     /// @param freeBytes what the disk says is free beside it, at least. Under a quota that may be wrong, and the

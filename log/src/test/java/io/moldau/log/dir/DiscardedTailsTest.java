@@ -10,9 +10,6 @@ import io.moldau.log.LogMetrics;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.segment.SegmentFiles;
-import io.moldau.log.space.DirectorySpace;
-import io.moldau.log.space.MarkSettings;
-import io.moldau.log.space.SpaceLevel;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.MockTime;
 import io.moldau.testing.StagesFaults;
@@ -184,16 +181,16 @@ class DiscardedTailsTest {
         writeAndLosePower(3);
         storage.flipBit(FIRST, 8L * 1000);
         storage.overwrite(FIRST, Arrays.copyOf(storage.readAll(FIRST), 400_000));
-        storage.capacity(800_000);
+        storage.capacity(880_000);
 
         try (LogDirs dirs = open()) {
             assertThat(dirs.logs())
                     .singleElement()
                     .extracting(PartitionLog::refusal)
                     .asString()
-                    .contains("Free more than 800000 bytes");
+                    .contains("Free another 800000 bytes");
         }
-        storage.capacity(100_000_000);
+        storage.capacity(880_000 + 800_000);
 
         LogDirs dirs = open();
         assertThat(dirs.getOrCreate(PARTITION, CONFIG).refusal()).isNull();
@@ -201,7 +198,7 @@ class DiscardedTailsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"large", "bad sector", "killed copy", "corrupt list"})
+    @ValueSource(strings = {"large", "bad sector", "killed copy", "short disk", "corrupt list"})
     void aFlushedTopicOpensWithItsTailKept(String obstacle) throws IOException {
         flushed = true;
         writeAndLosePower(5);
@@ -217,6 +214,10 @@ class DiscardedTailsTest {
                 storage.replace(DATA.resolve(FolderNames.UNFINISHED_TAIL).resolve("part"), new byte[390_000], true);
                 storage.capacity(1_100_000);
             }
+            case "short disk" -> {
+                storage.replace(Path.of("/other"), new byte[3_700_000], true);
+                storage.capacity(4_000_000);
+            }
             case "bad sector" -> storage.failReadsAt(SECOND, 4100);
             default -> storage.flipBit(DATA.resolve(FlushedTopicFiles.FILE_NAME), 3);
         }
@@ -226,24 +227,6 @@ class DiscardedTailsTest {
 
         assertThat(dirs.getOrCreate(PARTITION, CONFIG).refusal()).isNull();
         assertThat(strayBytes(dirs)).isEqualTo(bytes);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"900000, true", "1000, false"})
-    void onlyTheBytesOfACopyAreIgnoredByTheDirectoriesOfItsVolume(long copyBytes, boolean ample) throws IOException {
-        storage.capacity(1_000_000);
-        Path otherPath = Path.of("/other");
-        LogDirs dirs = LogDirs.open(
-                List.of(DATA, otherPath), storage, time, LogDirsConfig.defaults(new Random(1)), new LogMetrics() {});
-        DirectorySpace other = dirs.directoryAt(otherPath).space();
-
-        SpaceLevel during = dirs.directoryAt(DATA).space().whileCopying(copyBytes, () -> {
-            storage.replace(DATA.resolve("copy"), new byte[900_000], true);
-            return other.look(MarkSettings.DEFAULTS, 0).level();
-        });
-
-        assertThat(during == SpaceLevel.AMPLE).isEqualTo(ample);
-        assertThat(other.look(MarkSettings.DEFAULTS, 0).level()).isNotEqualTo(SpaceLevel.AMPLE);
     }
 
     private long strayBytes(LogDirs dirs) throws IOException {
