@@ -68,7 +68,8 @@ final class MetadataDumpCommand implements Callable<Integer> {
         if (found == null) {
             throw new ToolException(
                     "There is no metadata in " + directory + ".",
-                    "Name the directory that log.dirs (or metadata.log.dir) of a controller names.");
+                    "Name the directory that log.dirs (or metadata.log.dir) of a controller names,"
+                            + " or a file from its truncated folder under its original name.");
         }
         var lines = new Lines();
         try {
