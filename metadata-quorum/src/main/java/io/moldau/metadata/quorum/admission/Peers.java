@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -40,12 +41,15 @@ final class Peers {
     /// Addresses that others have named. They are only asked; nothing else is sent there before a response.
     private final Set<PeerAddress> hints = new LinkedHashSet<>();
 
+    /// The voters of the last leader that did not list this one.
+    private Set<String> otherQuorum = new HashSet<>();
+
     Peers(RaftTransport transport) {
         this.transport = transport;
     }
 
     /// The last word of each controller of this cluster, also of those that have been silent since, except voters
-    /// that do not list this one.
+    /// of a leader that does not list this one.
     Collection<ControllerStatus> latest() {
         return latest.values();
     }
@@ -101,7 +105,11 @@ final class Peers {
 
     void learn(Survey survey, ControllerStatus own) {
         // Such a voter may have been restored from before this one joined. Once stopped, it must not prevent elections.
-        latest.values().removeIf(status -> omits(status, own.getKey()) && !hasResponded(status, survey));
+        // Without a leader it could not have confirmed a real removal, so this voter may be the outdated one.
+        latest.values()
+                .removeIf(status -> otherQuorum.contains(status.getKey())
+                        && omits(status, own.getKey())
+                        && !hasResponded(status, survey));
         for (PeerAddress address : survey.absent()) {
             hints.remove(address);
             confirmed.values().removeIf(found -> PeerAddress.of(found).equals(address));
@@ -150,6 +158,11 @@ final class Peers {
         }
         if (latest.size() < MAX_PEERS || latest.containsKey(id)) {
             latest.put(id, status);
+        }
+        if (status.getVotersSettled() && omits(status, own.getKey())) {
+            otherQuorum = new HashSet<>(status.getVotersList());
+        } else if (status.getVotersList().contains(own.getKey())) {
+            otherQuorum.remove(status.getKey());
         }
         if (own.getFixedVotersCount() > 0) {
             return false;

@@ -15,7 +15,8 @@ class PeersTest {
     void onlyASilentVoterThatDoesNotListThisOneIsForgotten() {
         var peers = new Peers(new InMemoryRaftNetwork().from(3));
         ControllerStatus own = status(3, "1", "2", "3", "4");
-        ControllerStatus responding = status(1, "1", "2");
+        ControllerStatus responding =
+                status(1, "1", "2").toBuilder().setVotersSettled(true).build();
         ControllerStatus restored = status(2, "1", "2");
         ControllerStatus intact = status(4, "1", "2", "3", "4");
         ControllerStatus observer = status(5);
@@ -24,6 +25,18 @@ class PeersTest {
         peers.learn(new Survey(Map.of(new PeerAddress("first", 9093), responding), List.of(), List.of()), own);
 
         assertThat(peers.latest()).containsExactlyInAnyOrder(responding, intact, observer);
+    }
+
+    @Test
+    void aSilentVoterOfAQuorumWithoutALeaderIsRemembered() {
+        var peers = new Peers(new InMemoryRaftNetwork().from(3));
+        ControllerStatus own = status(3, "1", "2", "3");
+        ControllerStatus later = status(1, "1", "4");
+        peers.learn(later, own);
+
+        peers.learn(new Survey(Map.of(), List.of(), List.of()), own);
+
+        assertThat(peers.latest()).containsExactly(later);
     }
 
     private static ControllerStatus status(int id, String... voters) {
