@@ -30,8 +30,10 @@ final class DiscardedTails {
 
     private static final Logger LOG = LoggerFactory.getLogger(DiscardedTails.class);
 
-    /// A disk that is short of space still takes such a fraction of its free space, or the writes in progress at an
-    /// ordinary power loss could keep a log offline.
+    /// Copied whatever the marks say, or the writes in progress at an ordinary power loss could keep a log offline.
+    private static final long SMALL_COPY_BYTES = 1 << 20;
+
+    /// The rest of the free space is for the metadata log and for commits.
     private static final int SMALL_COPY_DIVISOR = 16;
 
     private final LogStorage storage;
@@ -69,15 +71,15 @@ final class DiscardedTails {
         /// A disk that is short of space deletes these folders, and purges the trash.
         @Override
         public void require(long bytes) throws IOException {
-            if (!add(bytes)) {
+            if (add(bytes) > space.spareBytes()) {
                 throw new IOException("a copy of " + bytes + " bytes would leave the disk short of space");
             }
         }
 
-        /// @return whether all copies in progress fit
-        boolean add(long bytes) throws IOException {
+        /// @return the bytes of all copies in progress
+        long add(long bytes) {
             own += bytes;
-            return claimedBytes.addAndGet(bytes) <= space.spareBytes();
+            return claimedBytes.addAndGet(bytes);
         }
 
         @Override
@@ -127,7 +129,8 @@ final class DiscardedTails {
         synchronized (unfinishedLock) {
             try (var claim = new Claim()) {
                 int bytes = tail.bytesToCopy();
-                if (!claim.add(bytes) && bytes > storage.usableBytes(logDir) / SMALL_COPY_DIVISOR) {
+                long small = Math.min(SMALL_COPY_BYTES, storage.usableBytes(logDir) / SMALL_COPY_DIVISOR);
+                if (claim.add(bytes) > space.bytesToNextMark() && bytes > small) {
                     throw lacksSpace(tail);
                 }
                 folder = moveToStray(id, tail, nowMs);
@@ -165,12 +168,11 @@ final class DiscardedTails {
     }
 
     private CorruptLogException lacksSpace(DiscardedTail tail) throws IOException {
-        long bytes = tail.bytesToCopy();
-        long missing = Math.min(2 * bytes + Math.max(0, -space.spareBytes()), SMALL_COPY_DIVISOR * bytes);
+        long missing = 2L * tail.bytesToCopy() + Math.max(0, -space.spareBytes());
         return new CorruptLogException("'" + tail.segment().path() + "' is corrupt at byte " + tail.position()
                 + ", and there is no space to set aside the records after it, which may have been acknowledged."
                 + " Free another " + missing + " bytes in " + logDir + " and restart the broker."
-                + " Keep moldau.durability=flushed until then, or the restart discards them. "
+                + " The restart discards them unless the topic has moldau.durability=flushed. "
                 + CorruptLogException.KEEP_FILES);
     }
 

@@ -308,6 +308,15 @@ public final class DirectorySpace {
         return storage.usableBytes(path) - marks.shortBytes() - marks.reserveBytes();
     }
 
+    /// How much can be written without passing a mark, also on a disk that is short of space. Limits as in
+    /// [#spareBytes].
+    public long bytesToNextMark() throws IOException {
+        SpaceMarks marks = marks(storage.totalBytes(path));
+        long usable = storage.usableBytes(path);
+        long next = usable < marks.shortBytes() ? marks.fullBytes() : marks.shortBytes();
+        return usable - next - marks.reserveBytes();
+    }
+
     /// Leaves the reserve as it is while that is false. Under a quota that the free space does not show, writing the
     /// reserve takes all space for a moment, which would end a controller in its first election.
     public void reserveOnlyIf(BooleanSupplier controllerHasStarted) {

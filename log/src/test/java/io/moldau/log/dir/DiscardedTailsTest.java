@@ -10,6 +10,7 @@ import io.moldau.log.LogMetrics;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.segment.SegmentFiles;
+import io.moldau.log.space.MarkSettings;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.MockTime;
 import io.moldau.testing.StagesFaults;
@@ -227,6 +228,24 @@ class DiscardedTailsTest {
 
         assertThat(dirs.getOrCreate(PARTITION, CONFIG).refusal()).isNull();
         assertThat(strayBytes(dirs)).isEqualTo(bytes);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20000, true", "-20000, false"})
+    void aCopyIsRefusedOnlyIfItWouldPassAMark(int aboveShortMark, boolean refused) throws IOException {
+        flushed = true;
+        writeAndLosePower(3);
+        storage.flipBit(FIRST, 8L * 1000);
+        storage.overwrite(FIRST, Arrays.copyOf(storage.readAll(FIRST), 40_000));
+        long capacity = 4_000_000;
+        storage.capacity(capacity);
+        long free = MarkSettings.DEFAULTS.marks(capacity).shortBytes() + aboveShortMark;
+        storage.replace(Path.of("/other"), new byte[(int) (storage.usableBytes(DATA) - free)], true);
+
+        assertThat(open().logs())
+                .singleElement()
+                .extracting(log -> log.refusal() != null)
+                .isEqualTo(refused);
     }
 
     private long strayBytes(LogDirs dirs) throws IOException {
