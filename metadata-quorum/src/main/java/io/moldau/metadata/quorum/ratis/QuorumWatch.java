@@ -60,6 +60,7 @@ final class QuorumWatch {
                 .toList();
         return "The metadata quorum has no leader, so no metadata can change. It needs " + (voters.size() / 2 + 1)
                 + " of the voters " + named + " running with their logs: start them, check these addresses, and see"
-                + " what /ready says on each. Do not empty any directory. If a majority is lost for good, see 'moldau quorum recover --help'.";
+                + " what /ready says on each. If you have stopped voters that were restored from a backup, restart all"
+                + " the others. Do not empty any directory. If a majority is lost for good, see 'moldau quorum recover --help'.";
     }
 }
