@@ -70,6 +70,8 @@ public final class DirectorySpace {
     private volatile MarkSettings lastSettings = MarkSettings.DEFAULTS;
     private volatile int logCount;
     private volatile BooleanSupplier mayReserve = () -> true;
+    private volatile BooleanSupplier recovered = () -> true;
+    private volatile boolean provisional;
 
     // Guarded by this.
     private boolean ranOut;
@@ -292,14 +294,31 @@ public final class DirectorySpace {
     public State look(MarkSettings settings, long nowMs) {
         lastSettings = settings;
         try {
+            boolean recovering = !recovered.getAsBoolean();
+            if (recovering) {
+                provisional = true;
+            }
             long usable = storage.usableBytes(path);
             long total = storage.totalBytes(path);
-            return decide(marks(total), usable, total, nowMs);
+            State now = decide(marks(total), usable, total, nowMs);
+            provisional = recovering;
+            return now;
         } catch (IOException e) {
             // Whoever writes there will be told; this is not the place to judge a disk.
             LOG.debug("Could not read the free disk space path={}", path, e);
             return state;
         }
+    }
+
+    /// A recovery copies tails before it frees them, possibly in another directory of this volume and before the
+    /// cluster's marks are known. So a level from that time ends as soon as the space is back.
+    public void provisionalUntil(BooleanSupplier logsAreRecovered) {
+        recovered = logsAreRecovered;
+    }
+
+    /// Whether space is short, and not because of a recovery in progress.
+    public boolean isConfirmedShort() {
+        return !provisional && level() != SpaceLevel.AMPLE;
     }
 
     /// How much can be written before space is short; by the default limits until the first [#look].
@@ -366,8 +385,8 @@ public final class DirectorySpace {
         State before = state;
         long held = reserve.heldBytes();
         long lacking = Math.max(0, marks.reserveBytes() - held);
-        SpaceLevel level =
-                nowMs < fullUntilMs ? SpaceLevel.FULL : marks.next(before.level(), Math.max(0, usable - lacking));
+        SpaceLevel from = provisional ? SpaceLevel.AMPLE : before.level();
+        SpaceLevel level = nowMs < fullUntilMs ? SpaceLevel.FULL : marks.next(from, Math.max(0, usable - lacking));
         boolean reserving = mayReserve.getAsBoolean();
         // A failed attempt releases the last part too, and with a full mark of 0 a short disk can have no space at all.
         boolean fits =

@@ -10,7 +10,9 @@ import io.moldau.log.LogMetrics;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.segment.SegmentFiles;
+import io.moldau.log.space.DirectorySpace;
 import io.moldau.log.space.MarkSettings;
+import io.moldau.log.space.SpaceLevel;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.MockTime;
 import io.moldau.testing.StagesFaults;
@@ -22,6 +24,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -246,6 +249,28 @@ class DiscardedTailsTest {
                 .singleElement()
                 .extracting(log -> log.refusal() != null)
                 .isEqualTo(refused);
+    }
+
+    @Test
+    void spaceThatIsUsedOnlyDuringARecoveryHasNoLastingEffect() throws IOException {
+        storage.createDirectories(DATA);
+        storage.capacity(1_000_000);
+        var marks = new MarkSettings(900_000, 800_000, 0);
+        var recovered = new AtomicBoolean();
+        var space = new DirectorySpace(storage, DATA);
+        space.provisionalUntil(recovered::get);
+        Path copy = DATA.resolve("copy");
+        storage.replace(copy, new byte[300_000], true);
+        assertThat(space.look(marks, 0).level()).isEqualTo(SpaceLevel.FULL);
+
+        storage.delete(copy);
+        recovered.set(true);
+
+        assertThat(space.isConfirmedShort()).isFalse();
+        assertThat(space.look(marks, 0).level()).isEqualTo(SpaceLevel.AMPLE);
+        storage.replace(copy, new byte[300_000], true);
+        space.look(marks, 0);
+        assertThat(space.isConfirmedShort()).isTrue();
     }
 
     private long strayBytes(LogDirs dirs) throws IOException {

@@ -113,7 +113,7 @@ public final class TrashComponent implements Component, MetadataPublisher {
             return Set.of();
         }
         return logs.trash().logs().stream()
-                .filter(log -> log.space().level() != SpaceLevel.AMPLE)
+                .filter(log -> log.space().isConfirmedShort())
                 .map(PartitionLog::topicId)
                 .collect(Collectors.toSet());
     }
