@@ -113,10 +113,12 @@ public final class CorruptLogs {
         return space(log) != SpaceLevel.AMPLE;
     }
 
-    /// Of its log directory.
+    /// Of its log directory; ample if only a temporary copy makes it short.
     public SpaceLevel space(CorruptLog log) {
         LogDirectory directory = pending.get(log);
-        return directory == null ? SpaceLevel.AMPLE : directory.space().level();
+        return directory == null || !directory.space().isConfirmedShort()
+                ? SpaceLevel.AMPLE
+                : directory.space().level();
     }
 
     /// The size of the segments in the folder of a log, which need not be readable. 0 if it is unknown.

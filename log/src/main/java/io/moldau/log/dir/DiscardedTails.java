@@ -4,7 +4,6 @@ import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
 import io.moldau.log.PartitionLog;
-import io.moldau.log.dir.TruncatedCopies.SpaceCheck;
 import io.moldau.log.recovery.DiscardedTail;
 import io.moldau.log.recovery.PartitionMetadataFile;
 import io.moldau.log.segment.LogSegment;
@@ -16,7 +15,6 @@ import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.OutOfDescriptorsException;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
@@ -40,8 +38,10 @@ final class DiscardedTails {
     private final Path logDir;
     private final DirectorySpace space;
     private final Consumer<Path> deleteLater;
-    private final AtomicLong claimedBytes = new AtomicLong();
-    private final Object unfinishedLock = new Object();
+
+    /// Guards the unfinished folder, and keeps a large copy from taking the space that a flushed topic needs.
+    private final Object copyLock = new Object();
+
     private volatile Consumer<Path> strayAdded = _ -> {};
     private volatile Predicate<Uuid> flushed = _ -> false;
 
@@ -61,30 +61,13 @@ final class DiscardedTails {
     }
 
     private interface Content {
-        void writeTo(Path folder, SpaceCheck check) throws IOException;
+        void writeTo(Path folder) throws IOException;
     }
 
-    /// The space of one copy in progress, so that two copies do not count on the same free bytes.
-    private final class Claim implements SpaceCheck, AutoCloseable {
-        private long own;
-
-        /// A disk that is short of space deletes these folders, and purges the trash.
-        @Override
-        public void require(long bytes) throws IOException {
-            if (add(bytes) > space.spareBytes()) {
-                throw new IOException("a copy of " + bytes + " bytes would leave the disk short of space");
-            }
-        }
-
-        /// @return the bytes of all copies in progress
-        long add(long bytes) {
-            own += bytes;
-            return claimedBytes.addAndGet(bytes);
-        }
-
-        @Override
-        public void close() {
-            claimedBytes.addAndGet(-own);
+    /// A disk that is short of space may reject produce requests.
+    private void requireSpare(SpaceClaim claim, long bytes) throws IOException {
+        if (claim.add(bytes) > space.spareBytes()) {
+            throw new IOException("a copy of " + bytes + " bytes would leave the disk short of space");
         }
     }
 
@@ -95,11 +78,27 @@ final class DiscardedTails {
     void keep(TopicIdPartition partition, DiscardedTail tail, long nowMs) throws IOException {
         if (flushed.test(partition.topicId()) && tail.hasIntactBatch()) {
             keepAsStray(partition, tail, nowMs);
-            return;
+        } else if (tail.bytesToCopy() > SMALL_COPY_BYTES) {
+            synchronized (copyLock) {
+                try (var claim = new SpaceClaim(space)) {
+                    keepForAWeek(partition, tail, claim, nowMs);
+                    // Returns the space before the next copy begins.
+                    tail.segment().cutAt(tail.position());
+                }
+            }
+        } else {
+            // No lock, because a broker that returns after a kill can have a small tail to fsync in every log.
+            try (var claim = new SpaceClaim(space)) {
+                keepForAWeek(partition, tail, claim, nowMs);
+            }
         }
+    }
+
+    private void keepForAWeek(TopicIdPartition partition, DiscardedTail tail, SpaceClaim claim, long nowMs)
+            throws OutOfDescriptorsException {
         try {
             if (tail.mayHaveRecords()) {
-                writeFolder(partition, tail.offset(), nowMs, (folder, check) -> move(tail, folder, check));
+                writeFolder(partition, tail.offset(), nowMs, folder -> move(tail, folder, claim));
             }
         } catch (OutOfDescriptorsException e) {
             throw e;
@@ -110,14 +109,16 @@ final class DiscardedTails {
 
     /// For a follower.
     void keep(PartitionLog log, long offset, long nowMs) {
-        try (SegmentSet view = log.pinSegments()) {
+        try (SegmentSet view = log.pinSegments();
+                var claim = new SpaceClaim(space)) {
             if (view != null) {
                 var copies = new TruncatedCopies(storage);
                 writeFolder(
                         new TopicIdPartition(log.topicId(), log.topicPartition()),
                         offset,
                         nowMs,
-                        (folder, check) -> copies.copySegments(view.segments(), offset, folder, check));
+                        folder -> copies.copySegments(
+                                view.segments(), offset, folder, bytes -> requireSpare(claim, bytes)));
             }
         } catch (IOException e) {
             failed(log.topicPartition(), e);
@@ -126,8 +127,8 @@ final class DiscardedTails {
 
     private void keepAsStray(TopicIdPartition id, DiscardedTail tail, long nowMs) throws IOException {
         Path folder;
-        synchronized (unfinishedLock) {
-            try (var claim = new Claim()) {
+        synchronized (copyLock) {
+            try (var claim = new SpaceClaim(space)) {
                 int bytes = tail.bytesToCopy();
                 long small = Math.min(SMALL_COPY_BYTES, storage.usableBytes(logDir) / SMALL_COPY_DIVISOR);
                 if (claim.add(bytes) > space.bytesToNextMark() && bytes > small) {
@@ -183,23 +184,22 @@ final class DiscardedTails {
         }
     }
 
-    private void move(DiscardedTail tail, Path folder, SpaceCheck check) throws IOException {
+    private void move(DiscardedTail tail, Path folder, SpaceClaim claim) throws IOException {
         moveLaterSegments(tail, folder);
         if (tail.bytesToCopy() > 0) {
-            check.require(tail.bytesToCopy());
+            requireSpare(claim, tail.bytesToCopy());
             TruncatedCopies.copy(storage, tail.segment(), tail.position(), folder);
         }
     }
 
-    /// Holds no lock while it fsyncs, because a broker that returns after a kill can have a tail in every log.
     private void writeFolder(TopicIdPartition id, long offset, long nowMs, Content content) throws IOException {
         TopicPartition partition = id.topicPartition();
         Path folder = createFolder(partition, nowMs);
-        try (var claim = new Claim()) {
+        try {
             storage.syncDirectory(logDir);
             // First, so that a purge of the topic finds whatever records get here.
             PartitionMetadataFile.createDurably(storage, folder, id.topicId());
-            content.writeTo(folder, claim);
+            content.writeTo(folder);
             storage.syncDirectory(folder);
             LOG.warn("A truncated tail is kept for a week partition={} offset={} folder={}", partition, offset, folder);
         } finally {

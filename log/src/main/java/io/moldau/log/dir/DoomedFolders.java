@@ -5,7 +5,6 @@ import io.moldau.common.Uuid;
 import io.moldau.common.time.Durations;
 import io.moldau.common.time.Time;
 import io.moldau.log.recovery.PartitionMetadataFile;
-import io.moldau.log.space.SpaceLevel;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -95,7 +94,7 @@ final class DoomedFolders {
     void deleteDue(long nowMs, BooleanSupplier mayGoOn) {
         for (Iterator<Folder> left = folders.iterator(); left.hasNext() && mayGoOn.getAsBoolean(); ) {
             var next = left.next();
-            if (next.deleteAtMs() > nowMs && next.owner().space().level() == SpaceLevel.AMPLE) {
+            if (next.deleteAtMs() > nowMs && !next.owner().space().isConfirmedShort()) {
                 continue;
             }
             if (!next.owner().isOnline() || delete(next, mayGoOn)) {

@@ -206,7 +206,6 @@ public final class LogDirs implements AutoCloseable {
                 continue;
             }
             directory.discarded().open(dirs.strayFolders::added);
-            directory.space().provisionalUntil(() -> dirs.recovery().isDone());
             dirs.adopt(directory, found);
         }
         if (dirs.directories.stream().noneMatch(LogDirectory::isOnline)) {

@@ -66,11 +66,15 @@ public final class TruncatedCopies {
         }
         // Under this name the next start deletes what a crash leaves unfinished.
         Path unfinished = log.logDir().resolve(name + "-delete");
-        try (SegmentSet view = log.pinSegments()) {
+        try (SegmentSet view = log.pinSegments();
+                var claim = new SpaceClaim(log.space())) {
             storage.deleteTree(unfinished);
             storage.createDirectories(unfinished);
             if (view != null) {
-                copySegments(view.segments(), offset, unfinished, bytes -> checkSpace(unfinished, bytes));
+                copySegments(view.segments(), offset, unfinished, bytes -> {
+                    checkSpace(unfinished, bytes);
+                    claim.add(bytes);
+                });
             }
             PartitionMetadataFile.write(storage, unfinished, log.topicId());
             storage.syncDirectory(unfinished);

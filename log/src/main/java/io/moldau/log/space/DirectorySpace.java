@@ -6,10 +6,12 @@ import io.moldau.log.storage.DiskException;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,9 +62,13 @@ public final class DirectorySpace {
     private final SpaceReserve reserve;
     private final boolean holdsRecords;
     private final AtomicLong essentialBytes = new AtomicLong();
+    private final AtomicLong temporaryBytes = new AtomicLong();
 
     /// Written under this object's lock.
     private volatile State state = UNKNOWN;
+
+    /// The level without temporary copies, to which the hysteresis applies. Written under this object's lock.
+    private volatile SpaceLevel confirmed = SpaceLevel.AMPLE;
 
     private volatile boolean nearReserve;
     private volatile boolean untested;
@@ -70,8 +76,8 @@ public final class DirectorySpace {
     private volatile MarkSettings lastSettings = MarkSettings.DEFAULTS;
     private volatile int logCount;
     private volatile BooleanSupplier mayReserve = () -> true;
-    private volatile BooleanSupplier recovered = () -> true;
-    private volatile boolean provisional;
+    private volatile LongSupplier temporaryOnNode = temporaryBytes::get;
+    private volatile long temporaryAtLastCheck;
 
     // Guarded by this.
     private boolean ranOut;
@@ -263,6 +269,9 @@ public final class DirectorySpace {
                         cause.getMessage());
             }
             makeRoom();
+            if (recentTemporaryBytes() == 0) {
+                confirmed = SpaceLevel.FULL;
+            }
             now = state.with(SpaceLevel.FULL);
             state = now;
         }
@@ -294,15 +303,12 @@ public final class DirectorySpace {
     public State look(MarkSettings settings, long nowMs) {
         lastSettings = settings;
         try {
-            boolean recovering = !recovered.getAsBoolean();
-            if (recovering) {
-                provisional = true;
-            }
+            long before = recentTemporaryBytes();
             long usable = storage.usableBytes(path);
             long total = storage.totalBytes(path);
-            State now = decide(marks(total), usable, total, nowMs);
-            provisional = recovering;
-            return now;
+            long after = temporaryOnNode.getAsLong();
+            temporaryAtLastCheck = after;
+            return decide(marks(total), usable, total, Math.max(before, after), nowMs);
         } catch (IOException e) {
             // Whoever writes there will be told; this is not the place to judge a disk.
             LOG.debug("Could not read the free disk space path={}", path, e);
@@ -310,15 +316,33 @@ public final class DirectorySpace {
         }
     }
 
-    /// A recovery copies tails before it frees them, possibly in another directory of this volume and before the
-    /// cluster's marks are known. So a level from that time ends as soon as the space is back.
-    public void provisionalUntil(BooleanSupplier logsAreRecovered) {
-        recovered = logsAreRecovered;
+    /// Counts a copy whose original is about to be truncated, or ends that with a negative number.
+    ///
+    /// @return the bytes of all such copies in this directory
+    public long addTemporaryBytes(long bytes) {
+        return temporaryBytes.addAndGet(bytes);
     }
 
-    /// Whether space is short, and not because of a recovery in progress.
+    /// @param all a live view of the node's directories, including this one. Any of them may be on its volume.
+    public void countTemporaryBytesOf(Collection<DirectorySpace> all) {
+        temporaryOnNode =
+                () -> all.stream().mapToLong(it -> it.temporaryBytes.get()).sum();
+    }
+
+    /// Counts all used space as temporary until then. Only for callers of the released API: [#addTemporaryBytes] does
+    /// not hide a disk that is really full.
+    public void provisionalUntil(BooleanSupplier logsAreRecovered) {
+        temporaryOnNode = () -> logsAreRecovered.getAsBoolean() ? 0 : Long.MAX_VALUE;
+    }
+
+    /// A copy counts for one more check, since its space may be freed just after it ends.
+    private long recentTemporaryBytes() {
+        return Math.max(temporaryAtLastCheck, temporaryOnNode.getAsLong());
+    }
+
+    /// Whether space is short even without temporary copies. Only that justifies deleting records early.
     public boolean isConfirmedShort() {
-        return !provisional && level() != SpaceLevel.AMPLE;
+        return confirmed != SpaceLevel.AMPLE;
     }
 
     /// How much can be written before space is short; by the default limits until the first [#look].
@@ -374,7 +398,8 @@ public final class DirectorySpace {
         return settings.reserveBytes() < 0 ? marks.withReserveFor(logCount, totalBytes) : marks;
     }
 
-    private synchronized State decide(SpaceMarks marks, long usable, long total, long nowMs) throws IOException {
+    private synchronized State decide(SpaceMarks marks, long usable, long total, long temporary, long nowMs)
+            throws IOException {
         // Further failures do not extend the wait: only the check at its end renews the limit for commits.
         if (ranOut && fullUntilMs == Long.MIN_VALUE) {
             fullUntilMs = nowMs + FULL_MS;
@@ -385,8 +410,12 @@ public final class DirectorySpace {
         State before = state;
         long held = reserve.heldBytes();
         long lacking = Math.max(0, marks.reserveBytes() - held);
-        SpaceLevel from = provisional ? SpaceLevel.AMPLE : before.level();
-        SpaceLevel level = nowMs < fullUntilMs ? SpaceLevel.FULL : marks.next(from, Math.max(0, usable - lacking));
+        long free = Math.max(0, usable - lacking);
+        boolean waiting = nowMs < fullUntilMs;
+        SpaceLevel level = waiting ? SpaceLevel.FULL : marks.next(confirmed, free);
+        SpaceLevel withoutCopies = waiting && confirmed == SpaceLevel.FULL
+                ? SpaceLevel.FULL
+                : marks.next(confirmed, Math.min(free, Long.MAX_VALUE - temporary) + temporary);
         boolean reserving = mayReserve.getAsBoolean();
         // A failed attempt releases the last part too, and with a full mark of 0 a short disk can have no space at all.
         boolean fits =
@@ -404,6 +433,7 @@ public final class DirectorySpace {
                 // The disk says that there is room and takes nothing: a quota, or no more inodes.
                 ranOut = false;
                 level = SpaceLevel.FULL;
+                withoutCopies = temporary == 0 && recentTemporaryBytes() == 0 ? level : withoutCopies;
                 fullUntilMs = nowMs + FULL_MS;
             }
         }
@@ -411,6 +441,7 @@ public final class DirectorySpace {
             tell(before.level(), level, usable, total);
         }
         State now = new State(level, usable, total, held > 0 && reserve.hasMore(), before.overBudget());
+        confirmed = withoutCopies;
         state = now;
         boolean waitsForTest = !reserving && lacking > 0 && !now.reserveHeld();
         // The reported free space may then hide a quota, so it can only lower the limit.

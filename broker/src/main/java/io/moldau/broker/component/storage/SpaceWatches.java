@@ -38,6 +38,7 @@ public final class SpaceWatches {
     public void watch(List<DirectorySpace> watched, Supplier<Collection<PartitionLog>> logs, Consumer<Set<Path>> full) {
         watched.forEach(space -> space.reserveOnlyIf(mayReserve));
         spaces.addAll(watched);
+        watched.forEach(space -> space.countTemporaryBytesOf(spaces));
         SpaceWatch watch = node.closings()
                 .opened(
                         "disk space monitor",

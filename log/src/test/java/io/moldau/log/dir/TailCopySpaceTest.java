@@ -1,0 +1,228 @@
+package io.moldau.log.dir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.common.TopicIdPartition;
+import io.moldau.common.TopicPartition;
+import io.moldau.common.Uuid;
+import io.moldau.log.LogConfig;
+import io.moldau.log.LogMetrics;
+import io.moldau.log.PartitionLog;
+import io.moldau.log.append.AppendOrigin;
+import io.moldau.log.segment.SegmentFiles;
+import io.moldau.log.space.DirectorySpace;
+import io.moldau.log.space.MarkSettings;
+import io.moldau.log.space.SpaceLevel;
+import io.moldau.log.storage.HeldStorage;
+import io.moldau.log.storage.LogStorage;
+import io.moldau.log.storage.SimulatedStorage;
+import io.moldau.testing.Await;
+import io.moldau.testing.MockTime;
+import io.moldau.testing.StagesFaults;
+import io.moldau.wire.record.BatchBuilder;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.FutureTask;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The disk space that the copy of a log's tail uses until the log is truncated.
+@StagesFaults
+class TailCopySpaceTest {
+
+    private static final Path DATA = Path.of("/data");
+    private static final Path FILLER = Path.of("/filler");
+    private static final TopicIdPartition FLUSHED = new TopicIdPartition(new Uuid(1, 1), new TopicPartition("f", 0));
+    private static final TopicIdPartition OTHER = new TopicIdPartition(new Uuid(1, 2), new TopicPartition("o", 0));
+    private static final int TAIL_BYTES = 1_500_000;
+    private static final MarkSettings MARKS = new MarkSettings(3_000_000, 2_900_000, 0);
+
+    private final MockTime time = new MockTime();
+    private final SimulatedStorage storage = new SimulatedStorage(time, new Random(3));
+    private final HeldStorage held = new HeldStorage(
+            storage,
+            path -> path.toString().matches(".*(-stray|-delete|" + FolderNames.UNFINISHED_TAIL + ")/.*\\.log"));
+    private BooleanSupplier recoverOne = () -> false;
+
+    @AfterEach
+    void releaseCopies() {
+        held.letGo();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"flushed recovery", "recovery", "follower", "committed records"})
+    void aCopyHasNoLastingEffect(String kind) throws Exception {
+        LogDirs dirs = openWithTail(kind.startsWith("flushed") ? FLUSHED : OTHER, kind.endsWith("recovery"));
+        DirectorySpace space = dirs.spaces().getFirst();
+        var copy = new FutureTask<>(() -> {
+            recoverOne.getAsBoolean();
+            if (kind.equals("follower")) {
+                dirs.keepDiscarded(dirs.get(OTHER.topicPartition()), 0);
+            } else if (kind.equals("committed records")) {
+                new TruncatedCopies(held.storage()).write(dirs.get(OTHER.topicPartition()), 0, 2);
+            }
+            return true;
+        });
+        Thread.ofPlatform().start(copy);
+        held.awaitHeld();
+
+        leaveFree(3_500_000 - TAIL_BYTES);
+        assertThat(space.look(MARKS, 0).level()).isEqualTo(SpaceLevel.FULL);
+        dirs.doomed().deleteDue(time.milliseconds(), () -> true);
+        assertThat(space.isConfirmedShort()).isFalse();
+        assertThat(dirs.doomed().copies()).isEqualTo(1);
+
+        held.letGo();
+        copy.get();
+        leaveFree(3_500_000);
+        assertThat(space.look(MARKS, 0).level()).isEqualTo(SpaceLevel.AMPLE);
+        leaveFree(2_950_000);
+        space.look(MARKS, 0);
+        assertThat(space.isConfirmedShort()).isTrue();
+    }
+
+    @Test
+    void aCopyDoesNotHideADiskThatIsFullWithoutIt() throws Exception {
+        DirectorySpace space = openWithTail(FLUSHED, true).spaces().getFirst();
+        Thread recovery = startRecovery();
+        held.awaitHeld();
+        leaveFree(1_000_000);
+
+        space.look(MARKS, 0);
+
+        assertThat(space.isConfirmedShort()).isTrue();
+        held.letGo();
+        recovery.join();
+    }
+
+    @Test
+    void aFailedWriteDuringACopyIsNoEvidenceAfterIt() throws Exception {
+        DirectorySpace space = openWithTail(FLUSHED, true).spaces().getFirst();
+        Thread recovery = startRecovery();
+        held.awaitHeld();
+        var _ = space.ranOut(new IOException("No space left on device"));
+        held.letGo();
+        recovery.join();
+
+        for (long nowMs = 0; nowMs < 1_000; nowMs += 100) {
+            assertThat(space.look(MARKS, nowMs).level()).isEqualTo(SpaceLevel.FULL);
+            assertThat(space.isConfirmedShort()).isFalse();
+        }
+        var _ = space.ranOut(new IOException("No space left on device"));
+        assertThat(space.isConfirmedShort()).isTrue();
+    }
+
+    @Test
+    void twoCopiesNeedOnlyTheSpaceOfOne() throws Exception {
+        LogDirs before = open(storage);
+        write(before, FLUSHED);
+        write(before, OTHER);
+        storage.cutPower(SimulatedStorage.Unforced.LOST);
+        corrupt(FLUSHED);
+        corrupt(OTHER);
+        leaveFree(4_000_000);
+        LogDirs dirs = open(held.storage());
+
+        Thread first = startRecovery();
+        held.awaitHeld();
+        Thread second = startRecovery();
+        Await.whileTrue(() -> second.getState() == Thread.State.RUNNABLE);
+        held.letGo();
+        first.join();
+        second.join();
+
+        assertThat(dirs.logs()).extracting(PartitionLog::refusal).containsOnlyNulls();
+        assertThat(storage.list(DATA))
+                .filteredOn(name -> name.endsWith("-stray"))
+                .hasSize(2)
+                .allSatisfy(name -> assertThat(storage.size(segmentIn(name))).isGreaterThan(TAIL_BYTES));
+    }
+
+    @Test
+    void aCopyInAnotherDirectoryOfTheVolumeHasNoLastingEffect() throws Exception {
+        DirectorySpace space = openWithTail(FLUSHED, true).spaces().getFirst();
+        var metadata = DirectorySpace.ofMetadata(storage, Path.of("/"));
+        metadata.countTemporaryBytesOf(List.of(space, metadata));
+        Thread recovery = startRecovery();
+        held.awaitHeld();
+        leaveFree(3_500_000 - TAIL_BYTES);
+        assertThat(metadata.look(MARKS, 0).level()).isEqualTo(SpaceLevel.FULL);
+
+        held.letGo();
+        recovery.join();
+        leaveFree(3_500_000);
+
+        assertThat(metadata.look(MARKS, 0).level()).isEqualTo(SpaceLevel.AMPLE);
+    }
+
+    /// With one older copy that expires.
+    private LogDirs openWithTail(TopicIdPartition id, boolean corrupt) throws IOException {
+        LogDirs before = open(storage);
+        before.keepDiscarded(write(before, id), 2);
+        storage.cutPower(SimulatedStorage.Unforced.LOST);
+        if (corrupt) {
+            corrupt(id);
+        }
+        leaveFree(6_000_000);
+        return open(held.storage());
+    }
+
+    private PartitionLog write(LogDirs dirs, TopicIdPartition id) throws IOException {
+        dirs.runMarks().registered(1);
+        dirs.runMarks().flushedTopics().update(List.of(FLUSHED.topicId()), _ -> true);
+        PartitionLog log = dirs.getOrCreate(id, LogConfig.DEFAULTS);
+        for (int i = 0; i < 3; i++) {
+            var batch = new BatchBuilder().append(time.milliseconds(), null, new byte[TAIL_BYTES / 3]);
+            log.appendAsLeader(batch.build(), 1, AppendOrigin.CLIENT, time.milliseconds());
+        }
+        log.flushRecords();
+        return log;
+    }
+
+    private void corrupt(TopicIdPartition id) throws IOException {
+        storage.flipTwoBits(segmentIn(id.topicPartition().toString()), 1000);
+    }
+
+    private static Path segmentIn(String folder) {
+        return SegmentFiles.path(DATA.resolve(folder), 0, SegmentFiles.LOG);
+    }
+
+    private void leaveFree(int bytes) throws IOException {
+        storage.capacity(10_000_000);
+        storage.delete(FILLER);
+        storage.replace(FILLER, new byte[(int) storage.usableBytes(DATA) - bytes], true);
+    }
+
+    private Thread startRecovery() {
+        return Thread.ofPlatform().start(recoverOne::getAsBoolean);
+    }
+
+    private LogDirs open(LogStorage disk) throws IOException {
+        var manual = new RecoveryRunner() {
+            @Override
+            public void start(BooleanSupplier step) {
+                recoverOne = step;
+            }
+
+            @Override
+            public void await() {}
+        };
+        LogDirs dirs = LogDirs.openAtOnce(
+                List.of(DATA),
+                Map.of(),
+                disk,
+                time,
+                LogDirsConfig.defaults(new Random(1)),
+                new LogMetrics() {},
+                manual);
+        // The first step only orders the logs.
+        recoverOne.getAsBoolean();
+        return dirs;
+    }
+}
