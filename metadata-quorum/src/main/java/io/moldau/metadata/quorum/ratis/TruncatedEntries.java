@@ -106,7 +106,8 @@ final class TruncatedEntries {
             DurableDirectories.create(folder);
             deletePartialCopies();
             store(copy, content);
-            deleteOldest("term-*-offset-*", copy.name() + ".");
+            // A copy without a checksum is from an earlier release, and may hold committed entries.
+            deleteOldest("term-*-offset-*.????????", copy.name() + ".");
         }
     }
 

@@ -98,6 +98,7 @@ class TruncatedEntriesTest {
             truncated.keepAll(log, 1);
             truncated.keepAll(logOf(quorum, new AppliedMetadata()), 1);
             Files.createFile(root.resolve(TruncatedEntries.FOLDER).resolve("notes.txt"));
+            Files.createFile(root.resolve(TruncatedEntries.FOLDER).resolve("term-0000000001-offset-7"));
             List<Path> others = copies();
 
             for (long term = 30; term >= 2; term--) {
