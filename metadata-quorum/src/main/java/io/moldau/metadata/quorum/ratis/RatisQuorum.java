@@ -936,6 +936,8 @@ public final class RatisQuorum implements MetadataQuorum {
             LOG.atLevel(member.closing ? Level.DEBUG : Level.WARN)
                     .setCause(e)
                     .log("A periodic check of the metadata log failed, and will be retried");
+        } catch (Error e) {
+            faults.handle("a periodic check of the metadata log", e);
         }
     }
 
