@@ -15,6 +15,8 @@ import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.OutOfDescriptorsException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
@@ -38,10 +40,8 @@ final class DiscardedTails {
     private final Path logDir;
     private final DirectorySpace space;
     private final Consumer<Path> deleteLater;
-
-    /// Guards the unfinished folder, and keeps a large copy from taking the space that a flushed topic needs.
-    private final Object copyLock = new Object();
-
+    private final Object unfinishedLock = new Object();
+    private volatile ConcurrentMap<String, Object> deviceLocks = new ConcurrentHashMap<>();
     private volatile Consumer<Path> strayAdded = _ -> {};
     private volatile Predicate<Uuid> flushed = _ -> false;
 
@@ -55,7 +55,9 @@ final class DiscardedTails {
     /// Before any log is recovered, and before this process rewrites the list of flushed topics.
     ///
     /// @param onStray gets the log directory when a tail has become a stray log in it
-    void open(Consumer<Path> onStray) {
+    /// @param sharedLocks the same map for all log directories
+    void open(Consumer<Path> onStray, ConcurrentMap<String, Object> sharedLocks) {
+        deviceLocks = sharedLocks;
         flushed = FlushedTopicFiles.mayBeListedIn(storage, logDir);
         strayAdded = onStray;
     }
@@ -76,26 +78,29 @@ final class DiscardedTails {
     /// @throws OutOfDescriptorsException so that the recovery is repeated
     /// @throws IOException if intact records of a flushed topic cannot be kept, so the log must not be truncated
     void keep(TopicIdPartition partition, DiscardedTail tail, long nowMs) throws IOException {
-        if (flushed.test(partition.topicId()) && tail.hasIntactBatch()) {
-            keepAsStray(partition, tail, nowMs);
-        } else if (tail.bytesToCopy() > SMALL_COPY_BYTES) {
-            synchronized (copyLock) {
-                try (var claim = new SpaceClaim(space)) {
-                    keepForAWeek(partition, tail, claim, nowMs);
-                    // Returns the space before the next copy begins.
-                    tail.segment().cutAt(tail.position());
-                }
-            }
-        } else {
-            // No lock, because a broker that returns after a kill can have a small tail to fsync in every log.
+        boolean permanent = flushed.test(partition.topicId()) && tail.hasIntactBatch();
+        if (tail.bytesToCopy() <= SMALL_COPY_BYTES) {
+            // Concurrently, because a broker that returns after a kill can have a small tail to fsync in every log.
             try (var claim = new SpaceClaim(space)) {
-                keepForAWeek(partition, tail, claim, nowMs);
+                keep(partition, tail, permanent, claim, nowMs);
+            }
+            return;
+        }
+        // Each large copy returns its space before the next begins, or they could fill the volume together.
+        synchronized (deviceLocks.computeIfAbsent(storage.deviceId(logDir), _ -> new Object())) {
+            try (var claim = new SpaceClaim(space)) {
+                keep(partition, tail, permanent, claim, nowMs);
+                tail.segment().cutAt(tail.position());
             }
         }
     }
 
-    private void keepForAWeek(TopicIdPartition partition, DiscardedTail tail, SpaceClaim claim, long nowMs)
-            throws OutOfDescriptorsException {
+    private void keep(TopicIdPartition partition, DiscardedTail tail, boolean permanent, SpaceClaim claim, long nowMs)
+            throws IOException {
+        if (permanent) {
+            keepAsStray(partition, tail, claim, nowMs);
+            return;
+        }
         try {
             if (tail.mayHaveRecords()) {
                 writeFolder(partition, tail.offset(), nowMs, folder -> move(tail, folder, claim));
@@ -125,17 +130,15 @@ final class DiscardedTails {
         }
     }
 
-    private void keepAsStray(TopicIdPartition id, DiscardedTail tail, long nowMs) throws IOException {
+    private void keepAsStray(TopicIdPartition id, DiscardedTail tail, SpaceClaim claim, long nowMs) throws IOException {
         Path folder;
-        synchronized (copyLock) {
-            try (var claim = new SpaceClaim(space)) {
-                int bytes = tail.bytesToCopy();
-                long small = Math.min(SMALL_COPY_BYTES, storage.usableBytes(logDir) / SMALL_COPY_DIVISOR);
-                if (claim.add(bytes) > space.bytesToNextMark() && bytes > small) {
-                    throw lacksSpace(tail);
-                }
-                folder = moveToStray(id, tail, nowMs);
+        synchronized (unfinishedLock) {
+            int bytes = tail.bytesToCopy();
+            long small = Math.min(SMALL_COPY_BYTES, storage.usableBytes(logDir) / SMALL_COPY_DIVISOR);
+            if (claim.add(bytes) > space.bytesToNextMark() && bytes > small) {
+                throw lacksSpace(tail);
             }
+            folder = moveToStray(id, tail, nowMs);
         }
         LOG.error(
                 "Intact records of a flushed topic follow a corrupt batch, and are set aside partition={} offset={}"
@@ -163,8 +166,6 @@ final class DiscardedTails {
             storage.deleteTree(unfinished);
             throw DiskException.isFull(e) ? lacksSpace(tail) : e;
         }
-        // Returns the space of the copy.
-        tail.segment().cutAt(tail.position());
         return folder;
     }
 

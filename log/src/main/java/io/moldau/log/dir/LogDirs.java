@@ -192,6 +192,7 @@ public final class LogDirs implements AutoCloseable {
                 new SegmentMemory(config.memory().share(MemoryUse.SEGMENTS)));
         var dirs = new LogDirs(environment, config);
         var found = new FoundLogs(storage, dirs.new Directories(), dirs.logs, dirs.missingFolders);
+        var deviceLocks = new ConcurrentHashMap<String, Object>();
         IOException failure = null;
         for (var path : directories) {
             var absolute = path.toAbsolutePath().normalize();
@@ -205,7 +206,7 @@ public final class LogDirs implements AutoCloseable {
                 metrics.directoryOffline(directory.path());
                 continue;
             }
-            directory.discarded().open(dirs.strayFolders::added);
+            directory.discarded().open(dirs.strayFolders::added, deviceLocks);
             dirs.adopt(directory, found);
         }
         if (dirs.directories.stream().noneMatch(LogDirectory::isOnline)) {

@@ -115,6 +115,11 @@ public interface LogStorage {
         return "";
     }
 
+    /// The same for all directories of one file system. Empty if it is unknown.
+    default String deviceId(Path directory) throws IOException {
+        return "";
+    }
+
     long totalBytes(Path directory) throws IOException;
 
     long usableBytes(Path directory) throws IOException;

@@ -281,6 +281,13 @@ public final class NioLogStorage implements LogStorage {
     }
 
     @Override
+    public String deviceId(Path directory) throws IOException {
+        return directory.getFileSystem().supportedFileAttributeViews().contains("unix")
+                ? Files.getAttribute(directory, "unix:dev").toString()
+                : "";
+    }
+
+    @Override
     public long totalBytes(Path directory) throws IOException {
         // Not by Files.getFileStore, which reads the table of mounts each time.
         long total = directory.toFile().getTotalSpace();

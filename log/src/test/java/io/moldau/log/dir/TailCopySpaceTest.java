@@ -22,6 +22,7 @@ import io.moldau.testing.StagesFaults;
 import io.moldau.wire.record.BatchBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -48,7 +49,8 @@ class TailCopySpaceTest {
     private final HeldStorage held = new HeldStorage(
             storage,
             path -> path.toString().matches(".*(-stray|-delete|" + FolderNames.UNFINISHED_TAIL + ")/.*\\.log"));
-    private BooleanSupplier recoverOne = () -> false;
+    private final List<Runnable> steps = new ArrayList<>();
+    private List<Path> directories = List.of(DATA);
 
     @AfterEach
     void releaseCopies() {
@@ -61,11 +63,11 @@ class TailCopySpaceTest {
         LogDirs dirs = openWithTail(kind.startsWith("flushed") ? FLUSHED : OTHER, kind.endsWith("recovery"));
         DirectorySpace space = dirs.spaces().getFirst();
         var copy = new FutureTask<>(() -> {
-            recoverOne.getAsBoolean();
+            steps.getFirst().run();
             if (kind.equals("follower")) {
-                dirs.keepDiscarded(dirs.get(OTHER.topicPartition()), 0);
+                dirs.keepDiscarded(dirs.getOrCreate(OTHER, LogConfig.DEFAULTS), 0);
             } else if (kind.equals("committed records")) {
-                new TruncatedCopies(held.storage()).write(dirs.get(OTHER.topicPartition()), 0, 2);
+                new TruncatedCopies(held.storage()).write(dirs.getOrCreate(OTHER, LogConfig.DEFAULTS), 0, 2);
             }
             return true;
         });
@@ -118,30 +120,37 @@ class TailCopySpaceTest {
         assertThat(space.isConfirmedShort()).isTrue();
     }
 
-    @Test
-    void twoCopiesNeedOnlyTheSpaceOfOne() throws Exception {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void twoCopiesNeedOnlyTheSpaceOfOne(int directoryCount) throws Exception {
+        directories = List.of(DATA, Path.of("/second")).subList(0, directoryCount);
         LogDirs before = open(storage);
-        write(before, FLUSHED);
-        write(before, OTHER);
+        List<PartitionLog> logs = List.of(write(before, FLUSHED), write(before, OTHER));
+        assertThat(logs).extracting(PartitionLog::logDir).containsAll(directories);
         storage.cutPower(SimulatedStorage.Unforced.LOST);
-        corrupt(FLUSHED);
-        corrupt(OTHER);
+        for (PartitionLog log : logs) {
+            corrupt(log);
+        }
         leaveFree(4_000_000);
         LogDirs dirs = open(held.storage());
 
         Thread first = startRecovery();
         held.awaitHeld();
-        Thread second = startRecovery();
+        Thread second = Thread.ofPlatform().start(steps.getLast());
         Await.whileTrue(() -> second.getState() == Thread.State.RUNNABLE);
+        long claimed =
+                dirs.spaces().stream().mapToLong(it -> it.addTemporaryBytes(0)).sum();
         held.letGo();
         first.join();
         second.join();
 
+        assertThat(claimed).isLessThan(2L * TAIL_BYTES);
         assertThat(dirs.logs()).extracting(PartitionLog::refusal).containsOnlyNulls();
-        assertThat(storage.list(DATA))
-                .filteredOn(name -> name.endsWith("-stray"))
+        assertThat(directories.stream().flatMap(it -> storage.list(it).stream().map(it::resolve)))
+                .filteredOn(folder -> folder.toString().endsWith("-stray"))
                 .hasSize(2)
-                .allSatisfy(name -> assertThat(storage.size(segmentIn(name))).isGreaterThan(TAIL_BYTES));
+                .allSatisfy(
+                        folder -> assertThat(storage.size(segmentIn(folder))).isGreaterThan(TAIL_BYTES));
     }
 
     @Test
@@ -164,10 +173,11 @@ class TailCopySpaceTest {
     /// With one older copy that expires.
     private LogDirs openWithTail(TopicIdPartition id, boolean corrupt) throws IOException {
         LogDirs before = open(storage);
-        before.keepDiscarded(write(before, id), 2);
+        PartitionLog log = write(before, id);
+        before.keepDiscarded(log, 2);
         storage.cutPower(SimulatedStorage.Unforced.LOST);
         if (corrupt) {
-            corrupt(id);
+            corrupt(log);
         }
         leaveFree(6_000_000);
         return open(held.storage());
@@ -185,12 +195,12 @@ class TailCopySpaceTest {
         return log;
     }
 
-    private void corrupt(TopicIdPartition id) throws IOException {
-        storage.flipTwoBits(segmentIn(id.topicPartition().toString()), 1000);
+    private void corrupt(PartitionLog log) throws IOException {
+        storage.flipTwoBits(segmentIn(log.logDir().resolve(log.topicPartition().toString())), 1000);
     }
 
-    private static Path segmentIn(String folder) {
-        return SegmentFiles.path(DATA.resolve(folder), 0, SegmentFiles.LOG);
+    private static Path segmentIn(Path folder) {
+        return SegmentFiles.path(folder, 0, SegmentFiles.LOG);
     }
 
     private void leaveFree(int bytes) throws IOException {
@@ -200,29 +210,27 @@ class TailCopySpaceTest {
     }
 
     private Thread startRecovery() {
-        return Thread.ofPlatform().start(recoverOne::getAsBoolean);
+        return Thread.ofPlatform().start(steps.getFirst());
     }
 
     private LogDirs open(LogStorage disk) throws IOException {
         var manual = new RecoveryRunner() {
             @Override
             public void start(BooleanSupplier step) {
-                recoverOne = step;
+                steps.add(() -> {
+                    var _ = step.getAsBoolean();
+                });
             }
 
             @Override
             public void await() {}
         };
         LogDirs dirs = LogDirs.openAtOnce(
-                List.of(DATA),
-                Map.of(),
-                disk,
-                time,
-                LogDirsConfig.defaults(new Random(1)),
-                new LogMetrics() {},
-                manual);
-        // The first step only orders the logs.
-        recoverOne.getAsBoolean();
+                directories, Map.of(), disk, time, LogDirsConfig.defaults(new Random(1)), new LogMetrics() {}, manual);
+        // The first steps only order the logs, and start those that recover them.
+        List<Runnable> plans = List.copyOf(steps);
+        steps.clear();
+        plans.forEach(Runnable::run);
         return dirs;
     }
 }
