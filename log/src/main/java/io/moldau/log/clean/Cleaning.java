@@ -63,6 +63,7 @@ public final class Cleaning {
     private static final Result ENDED = new Result.Ended();
 
     private final SegmentedLog log;
+    private final PinnedSegments pinned;
     private final SegmentSet view;
     private final Settings config;
     private final Workspace workspace;
@@ -86,7 +87,7 @@ public final class Cleaning {
     /// @param nowMs the wall clock, against which the age of tombstones is measured
     public Cleaning(
             SegmentedLog log,
-            SegmentSet view,
+            PinnedSegments pinned,
             Settings config,
             RecordScanner reader,
             Function<LogSegment, BatchScan.Visitor> offsetChecks,
@@ -95,7 +96,8 @@ public final class Cleaning {
             CleaningPace pace,
             long nowMs) {
         this.log = log;
-        this.view = view;
+        this.pinned = pinned;
+        this.view = pinned.view();
         this.config = config;
         this.workspace = workspace;
         this.pace = pace;
@@ -118,11 +120,12 @@ public final class Cleaning {
         }
         var filter = new BatchFilter(
                 newest, knownUpTo, view.lastBatches(), config.deleteRetentionMs(), nowMs, expiry, reader);
-        var transactions = new CleanedTransactions(new AbortsByStart(view.segments()));
+        var transactions = new CleanedTransactions(new AbortsByStart(pinned.remaining()));
         for (var group : groups(knownUpTo)) {
             if (!rewrite(group, filter, transactions, beforeExpiry)) {
                 return ENDED;
             }
+            pinned.releaseFirst(group.size());
         }
         return new Result.Done(
                 knownUpTo,

@@ -12,6 +12,7 @@ import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.clean.CleaningPolicy;
 import io.moldau.log.clean.Expiry;
 import io.moldau.log.clean.ExpiryGate;
+import io.moldau.log.clean.PinnedSegments;
 import io.moldau.log.scrub.OffsetChecks;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentSet;
@@ -290,8 +291,12 @@ public final class LogCleaner {
             throws IOException {
         var log = choice.log();
         long upTo = choice.verdict().upTo();
-        try (var view = log.pinSegments()) {
-            if (view == null || view.truncations() != choice.truncations()) {
+        var view = log.pinSegments();
+        if (view == null) {
+            return upTo;
+        }
+        try (var pinned = new PinnedSegments(view)) {
+            if (view.truncations() != choice.truncations()) {
                 return upTo;
             }
             // A power loss must not take a record, or its commit marker, after its older values are gone.
@@ -309,7 +314,7 @@ public final class LogCleaner {
                 var reader = new BatchReader(log.recordMemory().decompression());
                 long nowMs = time.milliseconds();
                 var checks = new OffsetChecks(view);
-                var result = new Cleaning(log, view, settings, reader, checks::of, config, workspace, pace, nowMs)
+                var result = new Cleaning(log, pinned, settings, reader, checks::of, config, workspace, pace, nowMs)
                         .run(from, upTo, expiry(log, view, nowMs), log::raiseExpiredBelow);
                 return switch (result) {
                     case Cleaning.Result.Ended ignored -> upTo;

@@ -26,33 +26,37 @@ public final class LogScrub {
     /// @return how many bytes were read; -1 if the pace ended it
     /// @throws IOException if the disk fails
     public long scrub(ScrubbedLog log) throws IOException {
-        try (var view = log.pinSegments()) {
-            if (view == null) {
-                return 0;
-            }
-            long bytes = 0;
-            var segments = view.segments();
-            for (int i = 0; i < segments.size(); i++) {
-                int size = view.sizeOf(i);
-                long endOffset = view.endOf(i);
-                if (endOffset <= view.localLogStartOffset()) {
-                    // It goes with the next retention.
-                    continue;
-                }
-                LogSegment segment = segments.get(i);
-                try {
-                    if (!scrub(log, view, segment, size, endOffset)) {
-                        return -1;
-                    }
-                } catch (DiskException e) {
-                    e.throwUnlessReadError();
-                    // Its indexes cannot be loaded, which also reads records.
-                    log.damaged(view, segment, List.of(Damage.ofReadError(segment.baseOffset(), e)));
-                }
-                bytes += size;
-            }
-            return bytes;
+        SegmentSet view = log.pinSegments();
+        if (view == null) {
+            return 0;
         }
+        // A large log takes hours, and a deleted file keeps its disk space while it is open. So one is pinned at a
+        // time.
+        view.close();
+        long bytes = 0;
+        var segments = view.segments();
+        for (int i = 0; i < segments.size(); i++) {
+            int size = view.sizeOf(i);
+            long endOffset = view.endOf(i);
+            LogSegment segment = segments.get(i);
+            if (endOffset <= view.localLogStartOffset() || !segment.tryRetain()) {
+                // It is deleted, or will be by the next retention.
+                continue;
+            }
+            try {
+                if (!scrub(log, view, segment, size, endOffset)) {
+                    return -1;
+                }
+            } catch (DiskException e) {
+                e.throwUnlessReadError();
+                // Its indexes cannot be loaded, which also reads records.
+                log.damaged(view, segment, List.of(Damage.ofReadError(segment.baseOffset(), e)));
+            } finally {
+                bytes += segment.hasOneReference() ? 0 : size;
+                segment.release();
+            }
+        }
+        return bytes;
     }
 
     private boolean scrub(ScrubbedLog log, SegmentSet view, LogSegment segment, int size, long endOffset)
@@ -71,6 +75,9 @@ public final class LogScrub {
                 if (unpaced >= CHUNK) {
                     if (!pace.spent(unpaced)) {
                         return false;
+                    }
+                    if (segment.hasOneReference()) {
+                        return true;
                     }
                     unpaced = 0;
                 }

@@ -193,6 +193,11 @@ public final class LogSegment {
         }
     }
 
+    /// For a holder of a reference: whether the log and all readers have released theirs.
+    public boolean hasOneReference() {
+        return references.get() == 1;
+    }
+
     /// Gives back one reference; the last one closes the file.
     public void release() {
         if (references.decrementAndGet() == 0) {
