@@ -149,6 +149,7 @@ public final class NodeAssembly {
                                 seen::position,
                                 node.hazards()));
         fetcher = begun;
+        var _ = begun.whenCaughtUp().thenRun(spaces::onMetadataLoaded);
         begun.start();
     }
 

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -33,6 +34,7 @@ public final class SpaceWatch implements AutoCloseable {
     private final List<DirectorySpace> spaces;
     private final Supplier<Collection<PartitionLog>> logs;
     private final Supplier<MarkSettings> settings;
+    private final BooleanSupplier metadataLoaded;
     private final Consumer<Set<Path>> full;
     private final FullDirectories fullDirectories = new FullDirectories();
     private Set<Path> toldFull = Set.of();
@@ -48,6 +50,7 @@ public final class SpaceWatch implements AutoCloseable {
             List<DirectorySpace> spaces,
             Supplier<Collection<PartitionLog>> logs,
             Supplier<MarkSettings> settings,
+            BooleanSupplier metadataLoaded,
             Consumer<Set<Path>> full,
             Time time,
             ScheduledExecutorService thread,
@@ -55,6 +58,7 @@ public final class SpaceWatch implements AutoCloseable {
         this.spaces = List.copyOf(spaces);
         this.logs = logs;
         this.settings = settings;
+        this.metadataLoaded = metadataLoaded;
         this.full = full;
         this.time = time;
         this.faults = faults;
@@ -93,6 +97,8 @@ public final class SpaceWatch implements AutoCloseable {
     ///
     /// @return when the next one is due, in milliseconds
     long look() {
+        // First, or the defaults could pass for the cluster's settings.
+        boolean marksKnown = metadataLoaded.getAsBoolean();
         MarkSettings now = settings.get();
         // Not the wall clock: a step back would keep a directory full for as long.
         long nowMs = TimeUnit.NANOSECONDS.toMillis(time.nanoseconds());
@@ -100,7 +106,7 @@ public final class SpaceWatch implements AutoCloseable {
         long leastRoom = Long.MAX_VALUE;
         Map<Path, SpaceLevel> levels = new HashMap<>();
         for (DirectorySpace space : spaces) {
-            DirectorySpace.State state = space.look(now, nowMs);
+            DirectorySpace.State state = space.look(now, marksKnown, nowMs);
             SpaceLevel level = state.level();
             leastRoom = Math.min(
                     leastRoom,

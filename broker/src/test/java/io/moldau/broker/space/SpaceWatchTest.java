@@ -31,6 +31,7 @@ class SpaceWatchTest {
                 List.of(space),
                 List::of,
                 () -> new MarkSettings(2_000, 1_000, 1_000),
+                () -> true,
                 reported::add,
                 time,
                 Executors.newSingleThreadScheduledExecutor(),

@@ -9,6 +9,7 @@ import io.moldau.log.recovery.PartitionMetadataFile;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.space.DirectorySpace;
+import io.moldau.log.space.SpaceClaim;
 import io.moldau.log.storage.CorruptLogException;
 import io.moldau.log.storage.DiskException;
 import io.moldau.log.storage.LogStorage;
@@ -68,7 +69,7 @@ final class DiscardedTails {
 
     /// A disk that is short of space may reject produce requests.
     private void requireSpare(SpaceClaim claim, long bytes) throws IOException {
-        if (claim.add(bytes) > space.spareBytes()) {
+        if (!claim.tryAdd(bytes, space.spareBytes())) {
             throw new IOException("a copy of " + bytes + " bytes would leave the disk short of space");
         }
     }
@@ -135,7 +136,9 @@ final class DiscardedTails {
         synchronized (unfinishedLock) {
             int bytes = tail.bytesToCopy();
             long small = Math.min(SMALL_COPY_BYTES, storage.usableBytes(logDir) / SMALL_COPY_DIVISOR);
-            if (claim.add(bytes) > space.bytesToNextMark() && bytes > small) {
+            if (bytes <= small) {
+                claim.add(bytes);
+            } else if (!claim.tryAdd(bytes, space.bytesToNextMark())) {
                 throw lacksSpace(tail);
             }
             folder = moveToStray(id, tail, nowMs);

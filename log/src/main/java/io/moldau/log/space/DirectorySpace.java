@@ -62,7 +62,7 @@ public final class DirectorySpace {
     private final SpaceReserve reserve;
     private final boolean holdsRecords;
     private final AtomicLong essentialBytes = new AtomicLong();
-    private final AtomicLong temporaryBytes = new AtomicLong();
+    private final TemporaryBytes temporaryBytes = new TemporaryBytes();
 
     /// Written under this object's lock.
     private volatile State state = UNKNOWN;
@@ -76,8 +76,7 @@ public final class DirectorySpace {
     private volatile MarkSettings lastSettings = MarkSettings.DEFAULTS;
     private volatile int logCount;
     private volatile BooleanSupplier mayReserve = () -> true;
-    private volatile LongSupplier temporaryOnNode = temporaryBytes::get;
-    private volatile long temporaryAtLastCheck;
+    private volatile LongSupplier temporaryOnNode = temporaryBytes::total;
 
     // Guarded by this.
     private boolean ranOut;
@@ -269,7 +268,7 @@ public final class DirectorySpace {
                         cause.getMessage());
             }
             makeRoom();
-            if (recentTemporaryBytes() == 0) {
+            if (temporaryOnNode.getAsLong() == 0) {
                 confirmed = SpaceLevel.FULL;
             }
             now = state.with(SpaceLevel.FULL);
@@ -301,14 +300,17 @@ public final class DirectorySpace {
     ///
     /// @return what it is now
     public State look(MarkSettings settings, long nowMs) {
+        return look(settings, /* marksKnown= */ true, nowMs);
+    }
+
+    /// @param marksKnown false while the settings lack those that the metadata stores
+    public State look(MarkSettings settings, boolean marksKnown, long nowMs) {
         lastSettings = settings;
+        temporaryBytes.expire(nowMs);
         try {
-            long before = recentTemporaryBytes();
             long usable = storage.usableBytes(path);
             long total = storage.totalBytes(path);
-            long after = temporaryOnNode.getAsLong();
-            temporaryAtLastCheck = after;
-            return decide(marks(total), usable, total, Math.max(before, after), nowMs);
+            return decide(marks(total), usable, total, marksKnown, nowMs);
         } catch (IOException e) {
             // Whoever writes there will be told; this is not the place to judge a disk.
             LOG.debug("Could not read the free disk space path={}", path, e);
@@ -316,28 +318,20 @@ public final class DirectorySpace {
         }
     }
 
-    /// Counts a copy whose original is about to be truncated, or ends that with a negative number.
-    ///
-    /// @return the bytes of all such copies in this directory
-    public long addTemporaryBytes(long bytes) {
-        return temporaryBytes.addAndGet(bytes);
+    TemporaryBytes temporaryBytes() {
+        return temporaryBytes;
     }
 
     /// @param all a live view of the node's directories, including this one. Any of them may be on its volume.
     public void countTemporaryBytesOf(Collection<DirectorySpace> all) {
         temporaryOnNode =
-                () -> all.stream().mapToLong(it -> it.temporaryBytes.get()).sum();
+                () -> all.stream().mapToLong(it -> it.temporaryBytes.total()).sum();
     }
 
-    /// Counts all used space as temporary until then. Only for callers of the released API: [#addTemporaryBytes] does
+    /// Counts all used space as temporary until then. Only for callers of the released API: a [SpaceClaim] does
     /// not hide a disk that is really full.
     public void provisionalUntil(BooleanSupplier logsAreRecovered) {
         temporaryOnNode = () -> logsAreRecovered.getAsBoolean() ? 0 : Long.MAX_VALUE;
-    }
-
-    /// A copy counts for one more check, since its space may be freed just after it ends.
-    private long recentTemporaryBytes() {
-        return Math.max(temporaryAtLastCheck, temporaryOnNode.getAsLong());
     }
 
     /// Whether space is short even without temporary copies. Only that justifies deleting records early.
@@ -398,7 +392,7 @@ public final class DirectorySpace {
         return settings.reserveBytes() < 0 ? marks.withReserveFor(logCount, totalBytes) : marks;
     }
 
-    private synchronized State decide(SpaceMarks marks, long usable, long total, long temporary, long nowMs)
+    private synchronized State decide(SpaceMarks marks, long usable, long total, boolean marksKnown, long nowMs)
             throws IOException {
         // Further failures do not extend the wait: only the check at its end renews the limit for commits.
         if (ranOut && fullUntilMs == Long.MIN_VALUE) {
@@ -413,9 +407,13 @@ public final class DirectorySpace {
         long free = Math.max(0, usable - lacking);
         boolean waiting = nowMs < fullUntilMs;
         SpaceLevel level = waiting ? SpaceLevel.FULL : marks.next(confirmed, free);
+        // The cluster's marks may be lower than the node's. Until they are known, only a start's own need is certain.
+        long least = Math.min(marks.fullBytes(), CONTROLLER_START_BYTES);
+        SpaceMarks certain = marksKnown ? marks : new SpaceMarks(least, least, 0);
+        long temporary = temporaryOnNode.getAsLong();
         SpaceLevel withoutCopies = waiting && confirmed == SpaceLevel.FULL
                 ? SpaceLevel.FULL
-                : marks.next(confirmed, Math.min(free, Long.MAX_VALUE - temporary) + temporary);
+                : certain.next(confirmed, Math.min(free, Long.MAX_VALUE - temporary) + temporary);
         boolean reserving = mayReserve.getAsBoolean();
         // A failed attempt releases the last part too, and with a full mark of 0 a short disk can have no space at all.
         boolean fits =
@@ -433,7 +431,7 @@ public final class DirectorySpace {
                 // The disk says that there is room and takes nothing: a quota, or no more inodes.
                 ranOut = false;
                 level = SpaceLevel.FULL;
-                withoutCopies = temporary == 0 && recentTemporaryBytes() == 0 ? level : withoutCopies;
+                withoutCopies = temporaryOnNode.getAsLong() == 0 ? level : withoutCopies;
                 fullUntilMs = nowMs + FULL_MS;
             }
         }

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -46,9 +47,11 @@ class TailCopySpaceTest {
 
     private final MockTime time = new MockTime();
     private final SimulatedStorage storage = new SimulatedStorage(time, new Random(3));
+    private final AtomicInteger copiesBegun = new AtomicInteger();
     private final HeldStorage held = new HeldStorage(
             storage,
-            path -> path.toString().matches(".*(-stray|-delete|" + FolderNames.UNFINISHED_TAIL + ")/.*\\.log"));
+            path -> path.toString().matches(".*(-stray|-delete|" + FolderNames.UNFINISHED_TAIL + ")/.*\\.log")
+                    && copiesBegun.incrementAndGet() > 0);
     private final List<Runnable> steps = new ArrayList<>();
     private List<Path> directories = List.of(DATA);
 
@@ -82,10 +85,15 @@ class TailCopySpaceTest {
 
         held.letGo();
         copy.get();
+        // The truncated segments are not deleted yet.
+        leaveFree(3_500_000 - TAIL_BYTES);
+        space.look(MARKS, 1_000);
+        space.look(MARKS, 5_000);
+        assertThat(space.isConfirmedShort()).isFalse();
         leaveFree(3_500_000);
-        assertThat(space.look(MARKS, 0).level()).isEqualTo(SpaceLevel.AMPLE);
+        assertThat(space.look(MARKS, 6_000).level()).isEqualTo(SpaceLevel.AMPLE);
         leaveFree(2_950_000);
-        space.look(MARKS, 0);
+        space.look(MARKS, 10_000);
         assertThat(space.isConfirmedShort()).isTrue();
     }
 
@@ -116,6 +124,7 @@ class TailCopySpaceTest {
             assertThat(space.look(MARKS, nowMs).level()).isEqualTo(SpaceLevel.FULL);
             assertThat(space.isConfirmedShort()).isFalse();
         }
+        space.look(MARKS, 10_000);
         var _ = space.ranOut(new IOException("No space left on device"));
         assertThat(space.isConfirmedShort()).isTrue();
     }
@@ -138,13 +147,12 @@ class TailCopySpaceTest {
         held.awaitHeld();
         Thread second = Thread.ofPlatform().start(steps.getLast());
         Await.whileTrue(() -> second.getState() == Thread.State.RUNNABLE);
-        long claimed =
-                dirs.spaces().stream().mapToLong(it -> it.addTemporaryBytes(0)).sum();
+        int begun = copiesBegun.get();
         held.letGo();
         first.join();
         second.join();
 
-        assertThat(claimed).isLessThan(2L * TAIL_BYTES);
+        assertThat(begun).isEqualTo(1);
         assertThat(dirs.logs()).extracting(PartitionLog::refusal).containsOnlyNulls();
         assertThat(directories.stream().flatMap(it -> storage.list(it).stream().map(it::resolve)))
                 .filteredOn(folder -> folder.toString().endsWith("-stray"))
@@ -168,6 +176,34 @@ class TailCopySpaceTest {
         leaveFree(3_500_000);
 
         assertThat(metadata.look(MARKS, 0).level()).isEqualTo(SpaceLevel.AMPLE);
+    }
+
+    @Test
+    void aRefusedCopyHidesNothing() throws IOException {
+        LogDirs dirs = openWithTail(OTHER, false);
+        DirectorySpace space = dirs.spaces().getFirst();
+        steps.getFirst().run();
+        leaveFree(2_950_000);
+        space.look(MARKS, 0);
+
+        dirs.keepDiscarded(dirs.getOrCreate(OTHER, LogConfig.DEFAULTS), 0);
+        space.look(MARKS, 100);
+
+        assertThat(space.isConfirmedShort()).isTrue();
+    }
+
+    @Test
+    void marksThatTheMetadataMayLowerConfirmOnlyAnExhaustedDisk() throws IOException {
+        DirectorySpace space = openWithTail(OTHER, false).spaces().getFirst();
+        leaveFree(2_800_000);
+
+        assertThat(space.look(MARKS, /* marksKnown= */ false, 0).level()).isEqualTo(SpaceLevel.FULL);
+        assertThat(space.isConfirmedShort()).isFalse();
+        assertThat(space.look(new MarkSettings(2_500_000, 0, 0), 100).level()).isEqualTo(SpaceLevel.AMPLE);
+
+        leaveFree(1_000_000);
+        space.look(MARKS, /* marksKnown= */ false, 200);
+        assertThat(space.isConfirmedShort()).isTrue();
     }
 
     /// With one older copy that expires.

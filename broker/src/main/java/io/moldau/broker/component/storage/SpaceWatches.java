@@ -23,9 +23,15 @@ public final class SpaceWatches {
     private final List<SpaceWatch> watches = new CopyOnWriteArrayList<>();
     private final List<DirectorySpace> spaces = new CopyOnWriteArrayList<>();
     private BooleanSupplier mayReserve = () -> true;
+    private volatile boolean metadataLoaded;
 
     public SpaceWatches(NodeContext node) {
         this.node = node;
+    }
+
+    /// The node has caught up with the metadata, so its limits are the cluster's.
+    public void onMetadataLoaded() {
+        metadataLoaded = true;
     }
 
     /// See [DirectorySpace#reserveOnlyIf]. Precedes [#watch], on the same thread.
@@ -48,6 +54,7 @@ public final class SpaceWatches {
                                 () -> node.settings()
                                         .spaceMarks(
                                                 node.resolver(), node.image().configs()),
+                                () -> metadataLoaded,
                                 full,
                                 node.time(),
                                 node.tasks().scheduler("space"),
