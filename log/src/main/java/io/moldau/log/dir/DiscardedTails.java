@@ -176,7 +176,8 @@ final class DiscardedTails {
         long missing = 2L * tail.bytesToCopy() + Math.max(0, -space.spareBytes());
         return new CorruptLogException("'" + tail.segment().path() + "' is corrupt at byte " + tail.position()
                 + ", and there is no space to set aside the records after it, which may have been acknowledged."
-                + " Free another " + missing + " bytes in " + logDir + " and restart the broker."
+                + " Free another " + missing + " bytes in " + logDir + ", unless a purge of the trash has done so,"
+                + " and restart the broker."
                 + " The restart discards them unless the topic has moldau.durability=flushed. "
                 + CorruptLogException.KEEP_FILES);
     }

@@ -172,8 +172,8 @@ final class LogDirectory implements LogJournal {
         Map<TopicPartition, Long> logStarts = Map.of();
         Map<TopicPartition, Long> highWatermarks = Map.of();
         for (var name : storage.list(path)) {
-            if (name.equals(FolderNames.UNFINISHED_TAIL)) {
-                // Not in the background, because the recovery needs its space and its name.
+            if (name.equals(FolderNames.UNFINISHED_TAIL) || TruncatedCopies.isUnfinished(name)) {
+                // Not in the background, because the next attempt needs its space and its name.
                 storage.deleteTree(path.resolve(name));
                 continue;
             }

@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
 public final class TruncatedCopies {
 
     private static final Pattern NAME = Pattern.compile(".+\\.truncated-\\d+-\\d+-stray");
+    private static final Pattern UNFINISHED = Pattern.compile(".+\\.truncated-\\d+-\\d+-delete");
     private static final int MAX_NAME_LENGTH = 240;
     private static final int BUFFER_BYTES = 256 << 10;
 
@@ -32,6 +33,11 @@ public final class TruncatedCopies {
     /// Whether a name in a log directory is that of such a copy.
     public static boolean isCopy(String name) {
         return NAME.matcher(name).matches();
+    }
+
+    /// Whether a crash interrupted that copy, so its log still has the records.
+    static boolean isUnfinished(String name) {
+        return UNFINISHED.matcher(name).matches();
     }
 
     public List<Path> list(Path logDir) throws IOException {

@@ -12,6 +12,7 @@ import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.space.DirectorySpace;
 import io.moldau.log.space.MarkSettings;
+import io.moldau.log.space.SpaceClaim;
 import io.moldau.log.space.SpaceLevel;
 import io.moldau.log.storage.HeldStorage;
 import io.moldau.log.storage.LogStorage;
@@ -25,6 +26,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -204,6 +206,35 @@ class TailCopySpaceTest {
         leaveFree(1_000_000);
         space.look(MARKS, /* marksKnown= */ false, 200);
         assertThat(space.isConfirmedShort()).isTrue();
+    }
+
+    @Test
+    void aStartFreesTheSpaceOfAnInterruptedCopy() throws IOException {
+        Path unfinished = DATA.resolve("o-0.truncated-5-2-delete");
+        Path finished = DATA.resolve("o-0.truncated-3-1-stray");
+        storage.createDirectories(unfinished);
+        storage.createDirectories(finished);
+
+        open(storage);
+
+        assertThat(List.of(unfinished, finished)).filteredOn(storage::exists).containsExactly(finished);
+    }
+
+    @Test
+    void aCorruptLogDoesNotGiveUpItsSpaceToACopy() throws IOException {
+        LogDirs dirs = open(storage);
+        DirectorySpace space = write(dirs, OTHER).space();
+        CorruptLog corrupt = Objects.requireNonNull(dirs.setAsideCorrupt(OTHER.topicPartition()));
+        leaveFree(2_000_000);
+
+        try (var claim = new SpaceClaim(space)) {
+            claim.add(TAIL_BYTES);
+        }
+
+        space.look(MARKS, 0);
+        assertThat(dirs.corruptLogs().isSpaceNeeded(corrupt)).isFalse();
+        space.look(MARKS, 10_000);
+        assertThat(dirs.corruptLogs().isSpaceNeeded(corrupt)).isTrue();
     }
 
     /// With one older copy that expires.
