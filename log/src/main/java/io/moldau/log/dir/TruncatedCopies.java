@@ -73,8 +73,8 @@ public final class TruncatedCopies {
         }
         // Under this name the next start deletes what a crash leaves unfinished.
         Path unfinished = log.logDir().resolve(name + "-delete");
-        try (SegmentSet view = log.pinSegments();
-                var claim = new SpaceClaim(log.space())) {
+        var claim = new SpaceClaim(log.space());
+        try (SegmentSet view = log.pinSegments()) {
             storage.deleteTree(unfinished);
             storage.createDirectories(unfinished);
             if (view != null) {
@@ -86,8 +86,13 @@ public final class TruncatedCopies {
             PartitionMetadataFile.write(storage, unfinished, log.topicId());
             storage.syncDirectory(unfinished);
             storage.rename(unfinished, copy);
+            claim.close();
         } finally {
-            storage.deleteTree(unfinished);
+            try {
+                storage.deleteTree(unfinished);
+            } finally {
+                claim.cancel();
+            }
         }
         storage.syncDirectory(log.logDir());
         return copy;

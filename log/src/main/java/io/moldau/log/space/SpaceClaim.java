@@ -21,6 +21,13 @@ public final class SpaceClaim implements AutoCloseable {
         return added;
     }
 
+    /// For a copy that failed and was deleted. Its retries would otherwise hide a full disk. Does nothing after
+    /// [#close].
+    public void cancel() {
+        all.cancel(claimed);
+        claimed = 0;
+    }
+
     @Override
     public void close() {
         all.end(claimed);

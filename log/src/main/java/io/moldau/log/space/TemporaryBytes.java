@@ -20,6 +20,10 @@ final class TemporaryBytes {
         return true;
     }
 
+    synchronized void cancel(long bytes) {
+        open -= bytes;
+    }
+
     synchronized void end(long bytes) {
         open -= bytes;
         ended += bytes;

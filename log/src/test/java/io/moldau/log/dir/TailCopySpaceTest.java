@@ -1,6 +1,7 @@
 package io.moldau.log.dir;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
@@ -235,6 +236,17 @@ class TailCopySpaceTest {
         assertThat(dirs.corruptLogs().isSpaceNeeded(corrupt)).isFalse();
         space.look(MARKS, 10_000);
         assertThat(dirs.corruptLogs().isSpaceNeeded(corrupt)).isTrue();
+    }
+
+    @Test
+    void aCopyThatFailedUnderAQuotaHidesNothing() throws IOException {
+        PartitionLog log = write(open(storage), OTHER);
+        storage.quota(2_000_000);
+
+        assertThatIOException().isThrownBy(() -> new TruncatedCopies(storage).write(log, 0, 2));
+        var _ = log.space().ranOut(new IOException("Disk quota exceeded"));
+
+        assertThat(log.space().isConfirmedShort()).isTrue();
     }
 
     /// With one older copy that expires.
