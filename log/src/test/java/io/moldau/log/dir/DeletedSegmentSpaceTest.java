@@ -85,6 +85,15 @@ class DeletedSegmentSpaceTest {
         assertThat(openSegments.stream().distinct()).containsExactly(5L, 4L, 3L, 2L, 1L);
     }
 
+    @Test
+    void aCompactionNeedsSpaceForOneNewSegmentOnly() {
+        storage.capacity(log.view().sizeInBytes() + 500_000);
+
+        dirs.cleaner().cleanNext(new CleanerConfig(1 << 16, 0.9, 1 << 15), _ -> true);
+
+        assertThat(log.cleanedUpTo()).isEqualTo(original.getLast().baseOffset());
+    }
+
     private boolean countOpenSegments() {
         log.deleteDoomedFiles(time.milliseconds());
         List<LogSegment> open = original.stream().filter(LogSegment::tryRetain).toList();
