@@ -75,6 +75,7 @@ public final class DirectorySpace {
     private volatile long timesFull;
     private volatile MarkSettings lastSettings = MarkSettings.DEFAULTS;
     private volatile int logCount;
+    private volatile String deviceId = "";
     private volatile BooleanSupplier mayReserve = () -> true;
     private volatile LongSupplier temporaryOnNode = temporaryBytes::total;
 
@@ -308,6 +309,9 @@ public final class DirectorySpace {
         lastSettings = settings;
         temporaryBytes.expire(nowMs);
         try {
+            if (deviceId.isEmpty()) {
+                deviceId = storage.deviceId(path);
+            }
             long usable = storage.usableBytes(path);
             long total = storage.totalBytes(path);
             return decide(marks(total), usable, total, marksKnown, nowMs);
@@ -322,10 +326,16 @@ public final class DirectorySpace {
         return temporaryBytes;
     }
 
-    /// @param all a live view of the node's directories, including this one. Any of them may be on its volume.
+    /// @param all a live view of the node's directories, including this one
     public void countTemporaryBytesOf(Collection<DirectorySpace> all) {
-        temporaryOnNode =
-                () -> all.stream().mapToLong(it -> it.temporaryBytes.total()).sum();
+        temporaryOnNode = () -> all.stream()
+                .filter(this::mayShareVolumeWith)
+                .mapToLong(it -> it.temporaryBytes.total())
+                .sum();
+    }
+
+    private boolean mayShareVolumeWith(DirectorySpace other) {
+        return deviceId.isEmpty() || other.deviceId.isEmpty() || deviceId.equals(other.deviceId);
     }
 
     /// Counts all used space as temporary until then. Only for callers of the released API: a [SpaceClaim] does

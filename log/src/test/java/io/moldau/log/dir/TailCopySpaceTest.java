@@ -23,6 +23,8 @@ import io.moldau.testing.MockTime;
 import io.moldau.testing.StagesFaults;
 import io.moldau.wire.record.BatchBuilder;
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -247,6 +249,30 @@ class TailCopySpaceTest {
         var _ = log.space().ranOut(new IOException("Disk quota exceeded"));
 
         assertThat(log.space().isConfirmedShort()).isTrue();
+    }
+
+    @Test
+    void aCopyOnAnotherVolumeHidesNothing() {
+        var volumes = (LogStorage) Proxy.newProxyInstance(
+                LogStorage.class.getClassLoader(), new Class<?>[] {LogStorage.class}, (_, method, args) -> {
+                    try {
+                        return method.getName().equals("deviceId") ? args[0].toString() : method.invoke(storage, args);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
+        var full = new DirectorySpace(volumes, DATA);
+        var other = new DirectorySpace(volumes, Path.of("/second"));
+        full.countTemporaryBytesOf(List.of(full, other));
+        full.look(MARKS, 0);
+        other.look(MARKS, 0);
+
+        try (var claim = new SpaceClaim(other)) {
+            claim.add(TAIL_BYTES);
+            var _ = full.ranOut(new IOException("Disk quota exceeded"));
+        }
+
+        assertThat(full.isConfirmedShort()).isTrue();
     }
 
     /// With one older copy that expires.
