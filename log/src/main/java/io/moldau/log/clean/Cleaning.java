@@ -394,7 +394,8 @@ public final class Cleaning {
     }
 
     private void takeBreath() {
-        ended |= !pace.spent(unpaced);
+        // A log that has released its newest segment was deleted or truncated, and its disk space may be needed.
+        ended |= !pace.spent(unpaced) || view.segments().getLast().hasOneReference();
         unpaced = 0;
     }
 

@@ -94,6 +94,19 @@ class DeletedSegmentSpaceTest {
         assertThat(log.cleanedUpTo()).isEqualTo(original.getLast().baseOffset());
     }
 
+    @Test
+    void aCompactionEndsWhenItsLogIsDeleted() {
+        dirs.cleaner().cleanNext(new CleanerConfig(1 << 16, 0.9, 1 << 15), _ -> {
+            dirs.delete(PARTITION.topicPartition());
+            return countOpenSegments();
+        });
+        countOpenSegments();
+
+        assertThat(openSegments)
+                .as("after one batch, at the end of its scan, and afterwards")
+                .containsExactly(5L, 5L, 0L);
+    }
+
     private boolean countOpenSegments() {
         log.deleteDoomedFiles(time.milliseconds());
         List<LogSegment> open = original.stream().filter(LogSegment::tryRetain).toList();
