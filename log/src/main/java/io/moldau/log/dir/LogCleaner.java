@@ -314,16 +314,8 @@ public final class LogCleaner {
                 var reader = new BatchReader(log.recordMemory().decompression());
                 long nowMs = time.milliseconds();
                 var checks = new OffsetChecks(view);
-                var result = new Cleaning(
-                                log,
-                                pinned,
-                                settings,
-                                reader,
-                                checks::of,
-                                config,
-                                workspace,
-                                freeingSpace(log, pace),
-                                nowMs)
+                var freeing = new SpaceFreeingPace(dirs, log, pace);
+                var result = new Cleaning(log, pinned, settings, reader, checks::of, config, workspace, freeing, nowMs)
                         .run(from, upTo, expiry(log, view, nowMs), log::raiseExpiredBelow);
                 return switch (result) {
                     case Cleaning.Result.Ended ignored -> upTo;
@@ -344,19 +336,6 @@ public final class LogCleaner {
                 throw e;
             }
         }
-    }
-
-    /// Replaced segments skip `file.delete.delay.ms` if they could make the disk short, which would purge the trash.
-    private static CleaningPace freeingSpace(PartitionLog log, CleaningPace pace) throws IOException {
-        if (log.space().spareBytes() / 2 >= log.view().sizeInBytes()) {
-            return pace;
-        }
-        return bytes -> {
-            if (log.doomedBytes() > 0) {
-                log.deleteDoomedFiles(Long.MAX_VALUE);
-            }
-            return pace.spent(bytes);
-        };
     }
 
     private synchronized Expiry expiry(PartitionLog log, SegmentSet view, long nowMs) {

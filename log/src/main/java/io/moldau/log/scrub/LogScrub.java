@@ -30,8 +30,8 @@ public final class LogScrub {
         if (view == null) {
             return 0;
         }
-        // A large log takes hours, and a deleted file keeps its disk space while it is open. So one is pinned at a
-        // time.
+        // A large log takes hours, and a deleted file keeps its disk space while it is open. So only the segment
+        // that is being read stays pinned.
         view.close();
         long bytes = 0;
         var segments = view.segments();

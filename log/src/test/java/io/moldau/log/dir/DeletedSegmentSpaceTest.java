@@ -40,14 +40,7 @@ class DeletedSegmentSpaceTest {
     DeletedSegmentSpaceTest() throws IOException {
         dirs = LogDirs.open(
                 List.of(Path.of("/data")), storage, time, LogDirsConfig.defaults(new Random(1)), LogMetrics.NONE);
-        var config = LogConfig.DEFAULTS.toBuilder().segmentBytes(1_000_000).compact(true);
-        log = dirs.getOrCreate(PARTITION, config.fileDeleteDelayMs(0).build());
-        for (int i = 0; i < SEGMENTS * BATCHES_PER_SEGMENT; i++) {
-            byte[] key = {(byte) (i / BATCHES_PER_SEGMENT)};
-            var batch = new BatchBuilder().append(time.milliseconds(), key, new byte[300_000]);
-            log.appendAsLeader(batch.build(), 1, AppendOrigin.CLIENT, time.milliseconds());
-        }
-        log.setHighWatermark(log.logEndOffset());
+        log = write(PARTITION);
         try (var view = requireNonNull(log.pinSegments())) {
             original = view.segments();
         }
@@ -105,6 +98,31 @@ class DeletedSegmentSpaceTest {
         assertThat(openSegments)
                 .as("after one batch, at the end of its scan, and afterwards")
                 .containsExactly(5L, 5L, 0L);
+    }
+
+    @Test
+    void aCompactionUsesTheSpaceThatAnotherLogNoLongerNeeds() {
+        var cleaner = new CleanerConfig(1 << 16, 0.9, 1 << 15);
+        dirs.cleaner().cleanNext(cleaner, _ -> true);
+        PartitionLog second = write(new TopicIdPartition(PARTITION.topicId(), new TopicPartition("t", 1)));
+        storage.capacity(
+                log.view().sizeInBytes() + log.doomedBytes() + second.view().sizeInBytes() + 100_000);
+
+        dirs.cleaner().cleanNext(cleaner, _ -> true);
+
+        assertThat(second.cleanedUpTo()).isEqualTo(original.getLast().baseOffset());
+    }
+
+    private PartitionLog write(TopicIdPartition id) {
+        var config = LogConfig.DEFAULTS.toBuilder().segmentBytes(1_000_000).compact(true);
+        PartitionLog written = dirs.getOrCreate(id, config.fileDeleteDelayMs(0).build());
+        for (int i = 0; i < SEGMENTS * BATCHES_PER_SEGMENT; i++) {
+            byte[] key = {(byte) (i / BATCHES_PER_SEGMENT)};
+            var batch = new BatchBuilder().append(time.milliseconds(), key, new byte[300_000]);
+            written.appendAsLeader(batch.build(), 1, AppendOrigin.CLIENT, time.milliseconds());
+        }
+        written.setHighWatermark(written.logEndOffset());
+        return written;
     }
 
     private boolean countOpenSegments() {
