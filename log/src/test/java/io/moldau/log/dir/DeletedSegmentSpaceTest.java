@@ -113,6 +113,30 @@ class DeletedSegmentSpaceTest {
         assertThat(second.cleanedUpTo()).isEqualTo(original.getLast().baseOffset());
     }
 
+    @Test
+    void aCompactionFreesSpaceThatBecomesScarceWithinASegment() {
+        dirs.cleaner().cleanNext(new CleanerConfig(1 << 16, 0.9, 1 << 15), _ -> true);
+        var pace = new SpaceFreeingPace(dirs, log, _ -> true);
+        pace.spent(0);
+        assertThat(log.doomedBytes()).isPositive();
+
+        storage.capacity(log.view().sizeInBytes() + log.doomedBytes());
+        pace.spent(1 << 20);
+
+        assertThat(log.doomedBytes()).isZero();
+    }
+
+    @Test
+    void aCompactionThatIsStoppingDeletesNothing() {
+        dirs.cleaner().cleanNext(new CleanerConfig(1 << 16, 0.9, 1 << 15), _ -> true);
+        long removed = log.doomedBytes();
+        storage.capacity(log.view().sizeInBytes() + removed);
+
+        assertThat(new SpaceFreeingPace(dirs, log, _ -> false).spent(0)).isFalse();
+
+        assertThat(log.doomedBytes()).isPositive().isEqualTo(removed);
+    }
+
     private PartitionLog write(TopicIdPartition id) {
         var config = LogConfig.DEFAULTS.toBuilder().segmentBytes(1_000_000).compact(true);
         PartitionLog written = dirs.getOrCreate(id, config.fileDeleteDelayMs(0).build());
