@@ -8,6 +8,7 @@ import io.moldau.log.store.StoreException.Kind;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -91,6 +92,19 @@ public abstract class StoreContract {
         store().delete(keys);
 
         assertThat(store().list("", "", 10)).extracting(Entry::key).containsExactly("d/kept");
+    }
+
+    @Test
+    void contentForSeveralReadersArrivesInOrder() throws Exception {
+        byte[] bytes = new byte[(16 << 20) + 1];
+        new Random(1).nextBytes(bytes);
+
+        // A store may use the first upload to measure its link.
+        for (String key : List.of("first", "second")) {
+            store().put(key, ObjectContent.of(bytes).withMaxReaders(4));
+
+            assertThat(Arrays.mismatch(store().get(key, bytes.length), bytes)).isEqualTo(-1);
+        }
     }
 
     @Test

@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -37,6 +38,7 @@ public final class S3Store implements ObjectStore {
     private final S3Errors errors;
     private final BoundedHttpClient http;
     private final S3Client s3;
+    private final PartUploads uploads;
 
     private S3Store(StoreSettings settings, StoreUrl.Bucket url) throws StoreException {
         this.settings = settings;
@@ -45,6 +47,10 @@ public final class S3Store implements ObjectStore {
         this.errors = new S3Errors(settings);
         this.http = new BoundedHttpClient(settings.timeoutMs());
         this.s3 = S3Clients.build(settings, http);
+        this.uploads = new PartUploads(
+                settings.timeoutMs(),
+                System::nanoTime,
+                task -> Thread.ofPlatform().name("s3-upload").daemon().start(task));
     }
 
     /// Sends no request. A node calls this by name.
@@ -83,19 +89,20 @@ public final class S3Store implements ObjectStore {
                                 create -> create.bucket(bucket).key(name)))
                 .uploadId();
         try {
-            var parts = new ArrayList<CompletedPart>();
+            var parts = new ConcurrentSkipListMap<Integer, CompletedPart>();
             long partBytes = partBytes(content.size());
-            for (long start = 0; start < content.size(); start += partBytes) {
+            uploads.send(content.size(), partBytes, content.maxReaders(), index -> {
+                long start = index * partBytes;
                 var range = new ContentRange(key, content, start, Math.min(partBytes, content.size() - start));
-                parts.add(putPart(name, upload, parts.size() + 1, range));
-            }
+                parts.put(index, putPart(name, upload, index + 1, range));
+            });
             send(
                     "write",
                     key,
                     () -> s3.completeMultipartUpload(complete -> complete.bucket(bucket)
                             .key(name)
                             .uploadId(upload)
-                            .multipartUpload(all -> all.parts(parts))));
+                            .multipartUpload(all -> all.parts(parts.values()))));
         } catch (StoreException failure) {
             try {
                 abort(key, upload);

@@ -39,6 +39,7 @@ import org.slf4j.LoggerFactory;
 final class TierLeader {
     private static final Logger LOG = LoggerFactory.getLogger(TierLeader.class);
     static final int CHUNK_BYTES = 1 << 20;
+    private static final int CATCH_UP_THREADS = 4;
 
     private final NodeContext node;
     private final TierStore tiers;
@@ -200,7 +201,8 @@ final class TierLeader {
                 && quota.waitNanos() == 0) {
             // Checksums would keep a processor for whole time slices. The upload yields it to requests, unless it has
             // fallen behind.
-            Runnable beforeRead = index + 1 == last ? node.tasks()::yieldProcessor : () -> {};
+            boolean behind = index + 1 < last;
+            Runnable beforeRead = behind ? () -> {} : node.tasks()::yieldProcessor;
             SegmentPiece piece;
             try {
                 piece = SegmentPiece.of(log, index, from, CHUNK_BYTES, () -> producersAtEnd(tier), beforeRead);
@@ -217,7 +219,8 @@ final class TierLeader {
             }
             String name = freshName(tier, image);
             quota.charge(piece.index().size());
-            Pieces.put(tiers.objects(), tiers.prefix(partition) + name, piece.records(), piece.index());
+            var records = piece.records().withMaxReaders(behind ? CATCH_UP_THREADS : 1);
+            Pieces.put(tiers.objects(), tiers.prefix(partition) + name, records, piece.index());
             tiers.uploadedBytes.add(piece.index().size());
             if (partition.log().hasChangedSince(log)) {
                 return true;
