@@ -91,7 +91,8 @@ public final class LogKeys {
                     "log.segment.delete.delay.ms", ConfigType.longAtLeast(0L))
             .defaultTo(60_000L)
             .importance(HIGH)
-            .describedAs("Delay between removing a segment from its log and deleting its files.");
+            .describedAs(
+                    "Delay between removing a segment from its log and deleting its files. Low disk space can shorten it.");
 
     public static final ConfigKey<List<String>> LOG_CLEANUP_POLICY = ConfigKey.of(
                     "log.cleanup.policy", ConfigType.listOf("compact", "delete"))

@@ -51,7 +51,8 @@ public final class TopicConfigKeys {
                     "file.delete.delay.ms", ConfigType.longAtLeast(0L))
             .defaultTo(60_000L)
             .standInFor("log.segment.delete.delay.ms")
-            .describedAs("Delay between removing a segment from the log and deleting its files.");
+            .describedAs(
+                    "Delay between removing a segment from the log and deleting its files. Low disk space can shorten it.");
 
     public static final ConfigKey<Long> FLUSH_MESSAGES = ConfigKey.of("flush.messages", ConfigType.longAtLeast(1L))
             .defaultTo(Long.MAX_VALUE)
