@@ -128,6 +128,25 @@ class FullDirectoryTest {
         assertThat(faults.faults()).isEmpty();
     }
 
+    @Test
+    void aStartingBrokerDeletesNothingForALimitThatTheMetadataMayOverride() throws Exception {
+        var storage = new BreakableStorage();
+        storage.leave(100_000_000);
+        try (var cluster = TestCluster.combined(data, 1).addBroker(2).storage(2, storage)) {
+            cluster.set(2, "moldau.storage.full.bytes", "1000000").set(2, "moldau.storage.short.bytes", "200000000");
+            cluster.start();
+            cluster.stop(2);
+            cluster.stop(1);
+
+            var space = cluster.begin(2).logDirs().spaces().getFirst();
+            Await.until("the first check of the disk", () -> space.level() == SpaceLevel.SHORT);
+            assertThat(space.isConfirmedShort()).isFalse();
+
+            cluster.start();
+            Await.until("the metadata to confirm the limit", space::isConfirmedShort);
+        }
+    }
+
     /// The stop must begin within the five seconds that a start waits for its reserve.
     @Test
     @RunsIn(Part.CI)
