@@ -9,6 +9,7 @@ import io.moldau.log.store.StoreException;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The check for orphans, when leaders still upload a backlog at the deadline of a simulation.
+/// Uploads and the check for orphans, when leaders still upload a backlog at the deadline of a simulation.
 @RunsIn({Part.CI, Part.SIMULATION})
 @SuppressWarnings("NullAway.Init") // Set before each test.
 class TieringTest {
@@ -53,6 +54,24 @@ class TieringTest {
         cluster.run();
 
         assertThat(nowMs()).isGreaterThan(deadlineMs);
+    }
+
+    @Test
+    void onlyABacklogIsUploadedWithSeveralThreads() {
+        var threads = new ArrayList<Integer>();
+        at(deadlineMs - 500, () -> {
+            store().onPut((key, content) -> {
+                if (key.endsWith(".log")) {
+                    threads.add(content.maxReaders());
+                }
+            });
+            cluster.admin().setOfBrokers(QUOTA, "1000000000");
+        });
+        at(deadlineMs - 100, () -> store().delete(List.of(STRAY)));
+
+        cluster.run();
+
+        assertThat(threads).contains(4).endsWith(1);
     }
 
     @Test

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -26,6 +27,7 @@ public final class SimulatedStore implements ObjectStore {
     private final NavigableMap<String, Stored> objects = new TreeMap<>();
     private final TreeSet<String> uploads = new TreeSet<>();
     private final List<Consumer<String>> deletionWatchers = new ArrayList<>();
+    private BiConsumer<String, ObjectContent> putWatcher = (_, _) -> {};
     private boolean down;
     private double failureRate;
     private long bytesPut;
@@ -53,6 +55,11 @@ public final class SimulatedStore implements ObjectStore {
         deletionWatchers.add(watcher);
     }
 
+    /// Reports each attempt to store an object.
+    public synchronized void onPut(BiConsumer<String, ObjectContent> watcher) {
+        putWatcher = watcher;
+    }
+
     /// A copy that never fails, for checkers.
     public synchronized SimulatedStore snapshot() {
         var copy = new SimulatedStore(location, random, nowMs, Runnable::run);
@@ -75,6 +82,7 @@ public final class SimulatedStore implements ObjectStore {
     @Override
     public synchronized void put(String key, ObjectContent content) throws StoreException {
         ObjectKeys.check(key);
+        putWatcher.accept(key, content);
         ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(content.size()));
         try {
             content.read(0, bytes);

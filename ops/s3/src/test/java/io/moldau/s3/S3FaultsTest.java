@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
+import io.moldau.log.store.ObjectContent;
 import io.moldau.log.store.ObjectStore;
 import io.moldau.log.store.StoreException;
 import io.moldau.log.store.StoreException.Kind;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -180,6 +182,34 @@ class S3FaultsTest {
         assertThat(kindOf(() -> store.put("k", new byte[S3Store.PART_BYTES + 1])))
                 .isEqualTo(Kind.UNAVAILABLE);
         assertThat(requests.getLast()).isEqualTo("DELETE /bucket/k?uploadId=u");
+    }
+
+    @Test
+    void partsThatFinishOutOfOrderAreCompletedInOrder() throws Exception {
+        var completions = new CopyOnWriteArrayList<String>();
+        var lastParts = new AtomicInteger();
+        serve(600_000, exchange -> {
+            String query = exchange.getRequestURI().getQuery();
+            if (query.equals("uploads")) {
+                respond(200, "<InitiateMultipartUploadResult><UploadId>u</UploadId></InitiateMultipartUploadResult>")
+                        .handle(exchange);
+            } else if (exchange.getRequestMethod().equals("POST")) {
+                completions.add(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
+                respond(200, "<CompleteMultipartUploadResult/>").handle(exchange);
+            } else if (query.contains("partNumber=1")) {
+                Await.until("the later part", () -> completions.isEmpty() || lastParts.get() == 2);
+                respond(200, "").handle(exchange);
+            } else {
+                respond(200, "").handle(exchange);
+                lastParts.incrementAndGet();
+            }
+        });
+        var content = ObjectContent.of(new byte[S3Store.PART_BYTES + 1]).withMaxReaders(2);
+
+        store.put("sequential", content);
+        store.put("concurrent", content);
+
+        assertThat(completions.getLast()).containsSubsequence("<PartNumber>1<", "<PartNumber>2<");
     }
 
     @Test
