@@ -3,19 +3,27 @@ package io.moldau.s3;
 import io.moldau.log.store.StoreException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// Sends the parts of an object, several at a time if the link allows it. Thread-safe.
+/// Sends the parts of an object, several at a time if the link and the server allow it. Thread-safe.
 ///
 /// One connection is idle while a part is hashed and while the server stores it. But concurrent parts share the
-/// bandwidth, and on a slow link all of them would time out. So the last upload's speed limits their number.
+/// bandwidth, and on a slow link all of them would time out. So the last upload's speed limits their number, and only
+/// a part that fails alone fails the upload.
 final class PartUploads {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PartUploads.class);
+
+    /// How long uploads stay sequential after concurrency has failed, which can waste three timeouts.
+    private static final int SEQUENTIAL_TIMEOUTS = 20;
 
     /// Sends the part with an index from 0.
     interface Sender {
@@ -29,71 +37,84 @@ final class PartUploads {
     /// How many parts the last upload sent in half of the timeout; 0 if it failed.
     private volatile long partsInTime;
 
+    private volatile long sequentialUntilNanos;
+
     PartUploads(int timeoutMs, LongSupplier nanoTime, Executor executor) {
         this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         this.nanoTime = nanoTime;
         this.executor = executor;
+        this.sequentialUntilNanos = nanoTime.getAsLong();
     }
 
     /// Returns or throws only after every sender has ended, since the caller then closes the source.
     ///
-    /// @param maxThreads includes the caller's
+    /// @param maxThreads with 1, only the caller's thread sends
     void send(long size, long partBytes, int maxThreads, Sender sender) throws StoreException {
-        var upload = new Upload(Math.toIntExact(Math.ceilDiv(size, partBytes)), sender);
+        int parts = Math.toIntExact(Math.ceilDiv(size, partBytes));
         long start = nanoTime.getAsLong();
+        long threads = start - sequentialUntilNanos < 0 ? 1 : Math.min(partsInTime, Math.min(maxThreads, parts));
+        Set<Integer> sent = threads > 1 ? new ConcurrentAttempt(parts, sender).run(threads) : Set.of();
         try {
-            upload.run(Math.min(partsInTime, Math.min(maxThreads, upload.parts)));
+            for (int index = 0; index < parts; index++) {
+                if (!sent.contains(index)) {
+                    sender.send(index);
+                }
+            }
         } catch (StoreException e) {
             partsInTime = 0;
             throw e;
         }
-        double nanosPerPart = (nanoTime.getAsLong() - start) * (double) partBytes / size;
+        long end = nanoTime.getAsLong();
+        if (threads > 1 && sent.size() < parts) {
+            sequentialUntilNanos = end + SEQUENTIAL_TIMEOUTS * timeoutNanos;
+        }
+        double nanosPerPart = (end - start) * (double) partBytes / size;
         partsInTime = (long) (timeoutNanos / (2 * nanosPerPart));
     }
 
-    private final class Upload {
+    /// Ends at its first failure.
+    private final class ConcurrentAttempt {
 
         private final int parts;
         private final Sender sender;
         private final AtomicInteger next = new AtomicInteger();
-        private final AtomicReference<@Nullable StoreException> failure = new AtomicReference<>();
+        private final Set<Integer> sent = ConcurrentHashMap.newKeySet();
 
-        Upload(int parts, Sender sender) {
+        ConcurrentAttempt(int parts, Sender sender) {
             this.parts = parts;
             this.sender = sender;
         }
 
-        void run(long threads) throws StoreException {
-            List<CompletableFuture<Void>> others = new ArrayList<>();
+        /// @return the parts that were sent
+        Set<Integer> run(long threads) {
+            List<CompletableFuture<Void>> running = new ArrayList<>();
             try {
-                for (int i = 1; i < threads; i++) {
-                    others.add(CompletableFuture.runAsync(this::sendRemaining, executor));
+                while (running.size() < threads) {
+                    running.add(CompletableFuture.runAsync(this::sendRemaining, executor));
                 }
-                sendRemaining();
-            } finally {
-                // No thread is interrupted: that would close the segment file for all of its readers.
-                CompletableFuture.allOf(others.toArray(CompletableFuture<?>[]::new))
-                        .join();
+            } catch (OutOfMemoryError noThread) {
+                stop(noThread);
             }
-            StoreException first = failure.get();
-            if (first != null) {
-                throw first;
-            }
+            // No thread is interrupted: that would close the segment file for all of its readers.
+            running.forEach(CompletableFuture::join);
+            return sent;
         }
 
         private void sendRemaining() {
             try {
                 for (int index = next.getAndIncrement(); index < parts; index = next.getAndIncrement()) {
                     sender.send(index);
+                    sent.add(index);
                 }
-            } catch (StoreException e) {
-                StoreException first = failure.compareAndExchange(null, e);
-                if (first != null) {
-                    first.addSuppressed(e);
-                }
-            } finally {
-                next.set(parts);
+            } catch (StoreException | RuntimeException | Error e) {
+                // If the cause lasts, the caller meets it on its own thread.
+                stop(e);
             }
+        }
+
+        private void stop(Throwable cause) {
+            next.set(parts);
+            LOG.warn("A concurrent upload failed, and continues one part at a time: {}", cause.toString());
         }
     }
 }

@@ -7,6 +7,7 @@ import io.moldau.log.store.StoreException;
 import io.moldau.log.store.StoreException.Kind;
 import io.moldau.testing.Await;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -16,6 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PartUploadsTest {
 
@@ -23,7 +25,11 @@ class PartUploadsTest {
 
     private final AtomicLong now = new AtomicLong();
     private final AtomicInteger started = new AtomicInteger();
+    private final AtomicBoolean noThread = new AtomicBoolean();
     private final PartUploads uploads = new PartUploads(30_000, now::get, task -> {
+        if (noThread.get()) {
+            throw new OutOfMemoryError("unable to create native thread");
+        }
         started.incrementAndGet();
         new Thread(task).start();
     });
@@ -41,13 +47,12 @@ class PartUploadsTest {
 
         uploads.send(5 * PART_BYTES + 1, PART_BYTES, maxThreads, index -> {
             threads.add(Thread.currentThread());
-            Await.until("the parts overlap", () -> threads.size() >= expected);
+            Await.until("concurrent parts", () -> threads.size() >= expected);
             sent.add(index);
         });
 
         assertThat(sent).containsExactlyInAnyOrder(0, 1, 2, 3, 4, 5);
-        assertThat(threads).contains(Thread.currentThread());
-        assertThat(started).hasValue(expected - 1);
+        assertThat(started).hasValue(expected == 1 ? 0 : expected);
     }
 
     @ParameterizedTest
@@ -75,7 +80,7 @@ class PartUploadsTest {
     @Test
     void anUploadAfterAFailureIsSequential() throws Exception {
         measure(200, 1);
-        assertThatThrownBy(() -> uploads.send(200, PART_BYTES, 1, _ -> {
+        assertThatThrownBy(() -> uploads.send(200, PART_BYTES, 2, _ -> {
                     throw failure;
                 }))
                 .isSameAs(failure);
@@ -87,40 +92,49 @@ class PartUploadsTest {
     @Test
     void aFailureStartsNoFurtherPartAndWaitsForTheRunningOnes() throws Exception {
         measure(200, 1);
-        Thread caller = Thread.currentThread();
-        var begun = new AtomicInteger();
-        var failed = new AtomicBoolean();
+        var begun = new CopyOnWriteArrayList<Integer>();
+        var failing = new CompletableFuture<Thread>();
         var ended = new AtomicBoolean();
 
-        assertThatThrownBy(() -> uploads.send(9 * PART_BYTES, PART_BYTES, 2, _ -> {
-                    begun.incrementAndGet();
-                    if (Thread.currentThread().equals(caller)) {
-                        Await.until("both parts run", () -> begun.get() == 2);
-                        failed.set(true);
+        assertThatThrownBy(() -> uploads.send(9 * PART_BYTES, PART_BYTES, 2, index -> {
+                    begun.add(index);
+                    if (index == 0) {
+                        Await.until("both parts", () -> begun.size() >= 2);
+                        failing.complete(Thread.currentThread());
                         throw failure;
                     }
-                    Await.until("the caller waits", () -> failed.get() && caller.getState() == Thread.State.WAITING);
+                    Await.until("the failure", () -> !failing.join().isAlive());
                     ended.set(true);
                 }))
                 .isSameAs(failure);
 
         assertThat(ended).isTrue();
-        assertThat(begun).hasValue(2);
+        assertThat(begun).containsExactlyInAnyOrder(0, 1, 0);
     }
 
-    @Test
-    void aFailureOnAnotherThreadFailsTheUpload() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"the server refuses", "no direct memory", "no thread"})
+    void anUploadContinuesSequentiallyAndLaterOnesStaySoForAWhile(String cause) throws Exception {
         measure(200, 1);
         Thread caller = Thread.currentThread();
-        var failed = new AtomicBoolean();
+        var sent = new CopyOnWriteArrayList<Integer>();
+        noThread.set(cause.equals("no thread"));
 
-        assertThatThrownBy(() -> uploads.send(2 * PART_BYTES, PART_BYTES, 2, _ -> {
-                    if (!Thread.currentThread().equals(caller)) {
-                        failed.set(true);
-                        throw failure;
-                    }
-                    Await.until("the other part fails", failed::get);
-                }))
-                .isSameAs(failure);
+        uploads.send(4 * PART_BYTES, PART_BYTES, 2, index -> {
+            if (index == 1 && !Thread.currentThread().equals(caller)) {
+                if (cause.equals("no direct memory")) {
+                    throw new OutOfMemoryError(cause);
+                }
+                throw failure;
+            }
+            sent.add(index);
+        });
+
+        assertThat(sent).containsExactlyInAnyOrder(0, 1, 2, 3);
+        noThread.set(false);
+        now.addAndGet(TimeUnit.MINUTES.toNanos(9));
+        assertThreads(4, 1);
+        now.addAndGet(TimeUnit.MINUTES.toNanos(1));
+        assertThreads(4, 4);
     }
 }
