@@ -5,6 +5,8 @@ import io.moldau.common.Uuid;
 import io.moldau.common.time.Durations;
 import io.moldau.common.time.Time;
 import io.moldau.log.recovery.PartitionMetadataFile;
+import io.moldau.log.space.DirectorySpace;
+import io.moldau.log.space.SpaceLevel;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -94,7 +96,7 @@ final class DoomedFolders {
     void deleteDue(long nowMs, BooleanSupplier mayGoOn) {
         for (Iterator<Folder> left = folders.iterator(); left.hasNext() && mayGoOn.getAsBoolean(); ) {
             var next = left.next();
-            if (next.deleteAtMs() > nowMs && !next.owner().space().isConfirmedShort()) {
+            if (next.deleteAtMs() > nowMs && !needsItsSpace(next)) {
                 continue;
             }
             if (!next.owner().isOnline() || delete(next, mayGoOn)) {
@@ -104,6 +106,12 @@ final class DoomedFolders {
                 }
             }
         }
+    }
+
+    /// Deleted logs go first, so that they cost no copy and no topic in the trash.
+    private static boolean needsItsSpace(Folder folder) {
+        DirectorySpace space = folder.owner().space();
+        return folder.topicId() == null ? space.level() != SpaceLevel.AMPLE : space.isConfirmedShort();
     }
 
     /// @return whether all of it is gone

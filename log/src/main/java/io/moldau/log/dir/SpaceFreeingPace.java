@@ -49,8 +49,7 @@ final class SpaceFreeingPace implements CleaningPace {
         }
         try {
             // Files that retention has not renamed yet are left to maintenance, which saves the log's digest first.
-            other.deleteDoomedFiles(
-                    Long.MAX_VALUE, () -> pace.spent(0) && lacksSpace() && !other.hasDoomedFiles(Long.MIN_VALUE));
+            other.deleteDoomedFiles(Long.MAX_VALUE, () -> pace.spent(0) && !other.hasDoomedFiles(Long.MIN_VALUE));
         } catch (ApiException e) {
             LOG.debug("A deletion is left to maintenance partition={}", other.topicPartition(), e);
         }

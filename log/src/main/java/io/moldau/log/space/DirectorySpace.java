@@ -54,6 +54,9 @@ public final class DirectorySpace {
     /// not seen there.
     private static final long FULL_MS = 1_000;
 
+    /// How long retention and the deletion of removed segments get to end a shortage before records are deleted early.
+    private static final long CLEANUP_MS = 5_000;
+
     /// A controller's start preallocates 1 MiB for its log, beside smaller files.
     private static final long CONTROLLER_START_BYTES = 2 << 20;
 
@@ -70,6 +73,7 @@ public final class DirectorySpace {
     /// The level without temporary copies, to which the hysteresis applies. Written under this object's lock.
     private volatile SpaceLevel confirmed = SpaceLevel.AMPLE;
 
+    private volatile boolean deletesEarly;
     private volatile boolean nearReserve;
     private volatile boolean untested;
     private volatile long timesFull;
@@ -82,6 +86,7 @@ public final class DirectorySpace {
     // Guarded by this.
     private boolean ranOut;
     private boolean reserveFailed;
+    private long cleanupEndMs;
     private long fullUntilMs = Long.MIN_VALUE;
 
     /// Of a log directory.
@@ -271,6 +276,7 @@ public final class DirectorySpace {
             makeRoom();
             if (temporaryOnNode.getAsLong() == 0) {
                 confirmed = SpaceLevel.FULL;
+                deletesEarly = true;
             }
             now = state.with(SpaceLevel.FULL);
             state = now;
@@ -344,9 +350,10 @@ public final class DirectorySpace {
         temporaryOnNode = () -> logsAreRecovered.getAsBoolean() ? 0 : Long.MAX_VALUE;
     }
 
-    /// Whether space is short even without temporary copies. Only that justifies deleting records early.
+    /// Whether space is short even without temporary copies, and maintenance has had its time to end that or there is
+    /// no time to wait. Only that justifies deleting records early.
     public boolean isConfirmedShort() {
-        return confirmed != SpaceLevel.AMPLE;
+        return deletesEarly;
     }
 
     /// How much can be written before space is short; by the default limits until the first [#look].
@@ -421,9 +428,9 @@ public final class DirectorySpace {
         long least = Math.min(marks.fullBytes(), CONTROLLER_START_BYTES);
         SpaceMarks certain = marksKnown ? marks : new SpaceMarks(least, least, 0);
         long temporary = temporaryOnNode.getAsLong();
-        SpaceLevel withoutCopies = waiting && confirmed == SpaceLevel.FULL
-                ? SpaceLevel.FULL
-                : certain.next(confirmed, Math.min(free, Long.MAX_VALUE - temporary) + temporary);
+        long freeWithoutCopies = Math.min(free, Long.MAX_VALUE - temporary) + temporary;
+        SpaceLevel withoutCopies =
+                waiting && confirmed == SpaceLevel.FULL ? SpaceLevel.FULL : certain.next(confirmed, freeWithoutCopies);
         boolean reserving = mayReserve.getAsBoolean();
         // A failed attempt releases the last part too, and with a full mark of 0 a short disk can have no space at all.
         boolean fits =
@@ -449,7 +456,7 @@ public final class DirectorySpace {
             tell(before.level(), level, usable, total);
         }
         State now = new State(level, usable, total, held > 0 && reserve.hasMore(), before.overBudget());
-        confirmed = withoutCopies;
+        confirm(withoutCopies, freeWithoutCopies <= certain.shortBytes() / 2 + certain.fullBytes() / 2, nowMs);
         state = now;
         boolean waitsForTest = !reserving && lacking > 0 && !now.reserveHeld();
         // The reported free space may then hide a quota, so it can only lower the limit.
@@ -461,6 +468,18 @@ public final class DirectorySpace {
         nearReserve = withinMargin || nowMs < fullUntilMs;
         untested = waitsForTest;
         return now;
+    }
+
+    private void confirm(SpaceLevel level, boolean halfwayToFull, long nowMs) {
+        if (confirmed == SpaceLevel.AMPLE) {
+            cleanupEndMs = nowMs + CLEANUP_MS;
+        }
+        deletesEarly = switch (level) {
+            case AMPLE -> false;
+            case SHORT -> deletesEarly || halfwayToFull || nowMs >= cleanupEndMs;
+            case FULL -> true;
+        };
+        confirmed = level;
     }
 
     /// @param freeBytes what the disk says is free beside it, at least. Under a quota that may be wrong, and the

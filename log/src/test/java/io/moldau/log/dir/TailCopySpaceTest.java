@@ -103,6 +103,45 @@ class TailCopySpaceTest {
     }
 
     @Test
+    void aShortageThatDeletedLogsEndCostsNoCopy() throws IOException {
+        LogDirs dirs = openWithTail(OTHER, false);
+        DirectorySpace space = dirs.spaces().getFirst();
+        steps.getFirst().run();
+        dirs.delete(OTHER.topicPartition());
+        var marks = new MarkSettings(2_000_000, 1_000_000, 0);
+        leaveFree(1_900_000);
+
+        assertThat(space.look(marks, 0).level()).isEqualTo(SpaceLevel.SHORT);
+        dirs.doomed().deleteDue(time.milliseconds(), () -> true);
+
+        assertThat(space.look(marks, 100).level()).isEqualTo(SpaceLevel.AMPLE);
+        assertThat(dirs.doomed().copies()).isEqualTo(1);
+    }
+
+    @Test
+    void eachShortageIsConfirmedAfterFiveSecondsOrHalfwayToFull() throws IOException {
+        DirectorySpace space = open(storage).spaces().getFirst();
+        long[][] timesAndFreeBytes = {
+            {0, 2_990_000},
+            {4_999, 2_990_000},
+            {5_000, 2_990_000},
+            {5_100, 5_000_000},
+            {60_000, 2_990_000},
+            {60_100, 2_940_000},
+            {60_200, 2_990_000}
+        };
+        var confirmed = new ArrayList<Boolean>();
+
+        for (long[] check : timesAndFreeBytes) {
+            leaveFree((int) check[1]);
+            space.look(MARKS, check[0]);
+            confirmed.add(space.isConfirmedShort());
+        }
+
+        assertThat(confirmed).containsExactly(false, false, true, false, false, true, true);
+    }
+
+    @Test
     void aCopyDoesNotHideADiskThatIsFullWithoutIt() throws Exception {
         DirectorySpace space = openWithTail(FLUSHED, true).spaces().getFirst();
         Thread recovery = startRecovery();
