@@ -423,14 +423,16 @@ public final class DirectorySpace {
         long lacking = Math.max(0, marks.reserveBytes() - held);
         long free = Math.max(0, usable - lacking);
         boolean waiting = nowMs < fullUntilMs;
-        SpaceLevel level = waiting ? SpaceLevel.FULL : marks.next(confirmed, free);
+        // A cleanup need only get back to the mark: the hysteresis is no reason to begin deleting records.
+        SpaceLevel from = !deletesEarly && nowMs >= cleanupEndMs ? SpaceLevel.AMPLE : confirmed;
+        SpaceLevel level = waiting ? SpaceLevel.FULL : marks.next(from, free);
         // The cluster's marks may be lower than the node's. Until they are known, only a start's own need is certain.
         long least = Math.min(marks.fullBytes(), CONTROLLER_START_BYTES);
         SpaceMarks certain = marksKnown ? marks : new SpaceMarks(least, least, 0);
         long temporary = temporaryOnNode.getAsLong();
         long freeWithoutCopies = Math.min(free, Long.MAX_VALUE - temporary) + temporary;
         SpaceLevel withoutCopies =
-                waiting && confirmed == SpaceLevel.FULL ? SpaceLevel.FULL : certain.next(confirmed, freeWithoutCopies);
+                waiting && confirmed == SpaceLevel.FULL ? SpaceLevel.FULL : certain.next(from, freeWithoutCopies);
         boolean reserving = mayReserve.getAsBoolean();
         // A failed attempt releases the last part too, and with a full mark of 0 a short disk can have no space at all.
         boolean fits =

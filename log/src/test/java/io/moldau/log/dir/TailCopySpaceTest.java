@@ -142,6 +142,18 @@ class TailCopySpaceTest {
     }
 
     @Test
+    void aCleanupNeedsOnlyToReachTheMark() throws IOException {
+        DirectorySpace space = open(storage).spaces().getFirst();
+        leaveFree(2_990_000);
+        space.look(MARKS, 0);
+        leaveFree(3_000_000);
+
+        assertThat(space.look(MARKS, 4_900).level()).isEqualTo(SpaceLevel.SHORT);
+        assertThat(space.look(MARKS, 5_000).level()).isEqualTo(SpaceLevel.AMPLE);
+        assertThat(space.isConfirmedShort()).isFalse();
+    }
+
+    @Test
     void aCopyDoesNotHideADiskThatIsFullWithoutIt() throws Exception {
         DirectorySpace space = openWithTail(FLUSHED, true).spaces().getFirst();
         Thread recovery = startRecovery();
