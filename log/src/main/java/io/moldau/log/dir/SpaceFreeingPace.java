@@ -16,10 +16,13 @@ final class SpaceFreeingPace implements CleaningPace {
     /// Producers and other compactions use the same space meanwhile.
     private static final long CHECK_INTERVAL_BYTES = 1 << 20;
 
+    /// A large log can lack space throughout its compaction, and a search may visit every log of the broker.
+    private static final long SEARCH_INTERVAL_BYTES = 64 << 20;
+
     private final LogDirs dirs;
     private final PartitionLog log;
     private final CleaningPace pace;
-    private long uncheckedBytes;
+    private long bytesUntilCheck;
 
     /// It changes with each replaced segment, after which the disk is checked too.
     private long seenDoomedBytes = -1;
@@ -32,12 +35,13 @@ final class SpaceFreeingPace implements CleaningPace {
 
     @Override
     public boolean spent(long bytes) {
-        uncheckedBytes += bytes;
-        if (uncheckedBytes >= CHECK_INTERVAL_BYTES || log.doomedBytes() != seenDoomedBytes) {
+        bytesUntilCheck -= bytes;
+        if (bytesUntilCheck <= 0 || log.doomedBytes() != seenDoomedBytes) {
+            bytesUntilCheck = CHECK_INTERVAL_BYTES;
             if (lacksSpace()) {
                 dirs.watchedLogs().forEach(this::deleteRemovedSegments);
+                bytesUntilCheck = lacksSpace() ? SEARCH_INTERVAL_BYTES : CHECK_INTERVAL_BYTES;
             }
-            uncheckedBytes = 0;
             seenDoomedBytes = log.doomedBytes();
         }
         return pace.spent(bytes);

@@ -127,6 +127,21 @@ class DeletedSegmentSpaceTest {
     }
 
     @Test
+    void aCompactionThatKeepsLackingSpaceSeldomSearchesTheOtherLogs() {
+        dirs.cleaner().cleanNext(new CleanerConfig(1 << 16, 0.9, 1 << 15), _ -> true);
+        PartitionLog second = write(new TopicIdPartition(PARTITION.topicId(), new TopicPartition("t", 1)));
+        storage.capacity(2 * second.view().sizeInBytes() + log.view().sizeInBytes());
+        var pace = new SpaceFreeingPace(dirs, second, _ -> true);
+        pace.spent(0);
+        log.truncateFullyAndStartAt(100);
+
+        pace.spent(63 << 20);
+        assertThat(log.doomedBytes()).isPositive();
+        pace.spent(1 << 20);
+        assertThat(log.doomedBytes()).isZero();
+    }
+
+    @Test
     void aCompactionThatIsStoppingDeletesNothing() {
         dirs.cleaner().cleanNext(new CleanerConfig(1 << 16, 0.9, 1 << 15), _ -> true);
         long removed = log.doomedBytes();
