@@ -62,14 +62,20 @@ final class PartUploads {
             }
         } catch (StoreException e) {
             partsInTime = 0;
+            if (threads > 1 && e.kind() == StoreException.Kind.THROTTLED) {
+                staySequential();
+            }
             throw e;
         }
-        long end = nanoTime.getAsLong();
         if (threads > 1 && sent.size() < parts) {
-            sequentialUntilNanos = end + SEQUENTIAL_TIMEOUTS * timeoutNanos;
+            staySequential();
         }
-        double nanosPerPart = (end - start) * (double) partBytes / size;
+        double nanosPerPart = (nanoTime.getAsLong() - start) * (double) partBytes / size;
         partsInTime = (long) (timeoutNanos / (2 * nanosPerPart));
+    }
+
+    private void staySequential() {
+        sequentialUntilNanos = nanoTime.getAsLong() + SEQUENTIAL_TIMEOUTS * timeoutNanos;
     }
 
     /// Ends at its first failure.
@@ -114,7 +120,7 @@ final class PartUploads {
 
         private void stop(Throwable cause) {
             next.set(parts);
-            LOG.warn("A concurrent upload failed, and continues one part at a time: {}", cause.toString());
+            LOG.warn("A part of a concurrent upload failed, and is retried alone: {}", cause.toString());
         }
     }
 }

@@ -77,16 +77,17 @@ class PartUploadsTest {
         assertThreads(4, 1);
     }
 
-    @Test
-    void anUploadAfterAFailureIsSequential() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"UNAVAILABLE, 4", "THROTTLED, 1"})
+    void anUploadAfterAFailureIsSequential(Kind kind, int laterThreads) throws Exception {
         measure(200, 1);
         assertThatThrownBy(() -> uploads.send(200, PART_BYTES, 2, _ -> {
-                    throw failure;
+                    throw new StoreException(kind, "refused");
                 }))
-                .isSameAs(failure);
+                .hasMessage("refused");
 
         assertThreads(4, 1);
-        assertThreads(4, 4);
+        assertThreads(4, laterThreads);
     }
 
     @Test
