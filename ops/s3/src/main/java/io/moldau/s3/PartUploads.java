@@ -62,9 +62,6 @@ final class PartUploads {
             }
         } catch (StoreException e) {
             partsInTime = 0;
-            if (threads > 1 && e.kind() == StoreException.Kind.THROTTLED) {
-                staySequential();
-            }
             throw e;
         }
         if (threads > 1 && sent.size() < parts) {
@@ -74,7 +71,8 @@ final class PartUploads {
         partsInTime = (long) (timeoutNanos / (2 * nanosPerPart));
     }
 
-    private void staySequential() {
+    /// Lets the uploads that begin in the next [#SEQUENTIAL_TIMEOUTS] send one part at a time.
+    void staySequential() {
         sequentialUntilNanos = nanoTime.getAsLong() + SEQUENTIAL_TIMEOUTS * timeoutNanos;
     }
 

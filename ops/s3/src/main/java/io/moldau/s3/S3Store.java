@@ -317,7 +317,12 @@ public final class S3Store implements ObjectStore {
         try {
             return request.get();
         } catch (RuntimeException e) {
-            throw errors.of(verb + " '" + key + "'", e);
+            StoreException failure = errors.of(verb + " '" + key + "'", e);
+            if (failure.kind() == Kind.THROTTLED) {
+                // Also for a read: concurrent parts may have used up the server's limit.
+                uploads.staySequential();
+            }
+            throw failure;
         } finally {
             thread.setContextClassLoader(before);
         }

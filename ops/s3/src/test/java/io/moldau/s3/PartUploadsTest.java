@@ -77,17 +77,16 @@ class PartUploadsTest {
         assertThreads(4, 1);
     }
 
-    @ParameterizedTest
-    @CsvSource({"UNAVAILABLE, 4", "THROTTLED, 1"})
-    void anUploadAfterAFailureIsSequential(Kind kind, int laterThreads) throws Exception {
+    @Test
+    void anUploadAfterAFailureIsSequential() throws Exception {
         measure(200, 1);
         assertThatThrownBy(() -> uploads.send(200, PART_BYTES, 2, _ -> {
-                    throw new StoreException(kind, "refused");
+                    throw failure;
                 }))
-                .hasMessage("refused");
+                .isSameAs(failure);
 
         assertThreads(4, 1);
-        assertThreads(4, laterThreads);
+        assertThreads(4, 4);
     }
 
     @Test

@@ -22,7 +22,9 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -210,6 +212,35 @@ class S3FaultsTest {
         store.put("concurrent", content);
 
         assertThat(completions.getLast()).containsSubsequence("<PartNumber>1<", "<PartNumber>2<");
+    }
+
+    @Test
+    void aThrottledRequestMakesUploadsSequential() throws Exception {
+        serve(
+                600_000,
+                exchange -> (exchange.getRequestMethod().equals("GET")
+                                ? error(503, "SlowDown")
+                                : respond(200, "<Result><UploadId>u</UploadId></Result>"))
+                        .handle(exchange));
+        Set<Thread> readers = ConcurrentHashMap.newKeySet();
+        var content = new ObjectContent() {
+            @Override
+            public long size() {
+                return S3Store.PART_BYTES + 1;
+            }
+
+            @Override
+            public void read(long position, ByteBuffer target) {
+                readers.add(Thread.currentThread());
+                target.position(target.limit());
+            }
+        };
+        store.put("first", content);
+
+        assertThat(kindOf(() -> store.get("k", 10))).isEqualTo(Kind.THROTTLED);
+        store.put("second", content.withMaxReaders(2));
+
+        assertThat(readers).containsExactly(Thread.currentThread());
     }
 
     @Test
