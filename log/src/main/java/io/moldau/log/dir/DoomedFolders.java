@@ -108,7 +108,7 @@ final class DoomedFolders {
         }
     }
 
-    /// Deleted logs go first, so that they cost no copy and no topic in the trash.
+    /// Deleted logs do not wait for the confirmation, since their space may save the copies and the trash.
     private static boolean needsItsSpace(Folder folder) {
         DirectorySpace space = folder.owner().space();
         return folder.topicId() == null ? space.level() != SpaceLevel.AMPLE : space.isConfirmedShort();

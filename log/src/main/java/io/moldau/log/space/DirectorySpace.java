@@ -423,16 +423,14 @@ public final class DirectorySpace {
         long lacking = Math.max(0, marks.reserveBytes() - held);
         long free = Math.max(0, usable - lacking);
         boolean waiting = nowMs < fullUntilMs;
-        // A cleanup need only get back to the mark: the hysteresis is no reason to begin deleting records.
-        SpaceLevel from = !deletesEarly && nowMs >= cleanupEndMs ? SpaceLevel.AMPLE : confirmed;
-        SpaceLevel level = waiting ? SpaceLevel.FULL : marks.next(from, free);
+        SpaceLevel level = waiting ? SpaceLevel.FULL : marks.next(confirmed, free);
         // The cluster's marks may be lower than the node's. Until they are known, only a start's own need is certain.
         long least = Math.min(marks.fullBytes(), CONTROLLER_START_BYTES);
         SpaceMarks certain = marksKnown ? marks : new SpaceMarks(least, least, 0);
         long temporary = temporaryOnNode.getAsLong();
         long freeWithoutCopies = Math.min(free, Long.MAX_VALUE - temporary) + temporary;
         SpaceLevel withoutCopies =
-                waiting && confirmed == SpaceLevel.FULL ? SpaceLevel.FULL : certain.next(from, freeWithoutCopies);
+                waiting && confirmed == SpaceLevel.FULL ? SpaceLevel.FULL : certain.next(confirmed, freeWithoutCopies);
         boolean reserving = mayReserve.getAsBoolean();
         // A failed attempt releases the last part too, and with a full mark of 0 a short disk can have no space at all.
         boolean fits =
@@ -458,7 +456,7 @@ public final class DirectorySpace {
             tell(before.level(), level, usable, total);
         }
         State now = new State(level, usable, total, held > 0 && reserve.hasMore(), before.overBudget());
-        confirm(withoutCopies, freeWithoutCopies <= certain.shortBytes() / 2 + certain.fullBytes() / 2, nowMs);
+        confirm(withoutCopies, certain, freeWithoutCopies, nowMs);
         state = now;
         boolean waitsForTest = !reserving && lacking > 0 && !now.reserveHeld();
         // The reported free space may then hide a quota, so it can only lower the limit.
@@ -472,13 +470,17 @@ public final class DirectorySpace {
         return now;
     }
 
-    private void confirm(SpaceLevel level, boolean halfwayToFull, long nowMs) {
-        if (confirmed == SpaceLevel.AMPLE) {
+    private void confirm(SpaceLevel level, SpaceMarks marks, long freeBytes, long nowMs) {
+        long missing = marks.shortBytes() - freeBytes;
+        // The hysteresis alone is no reason to delete records, unless it rejects produce requests.
+        if (confirmed == SpaceLevel.AMPLE || (missing <= 0 && state.overBudget().isEmpty())) {
             cleanupEndMs = nowMs + CLEANUP_MS;
         }
+        // A purge takes seconds too, and needs most of the space between the marks.
+        boolean urgent = missing > (marks.shortBytes() - marks.fullBytes()) / 8;
         deletesEarly = switch (level) {
             case AMPLE -> false;
-            case SHORT -> deletesEarly || halfwayToFull || nowMs >= cleanupEndMs;
+            case SHORT -> deletesEarly || urgent || nowMs >= cleanupEndMs;
             case FULL -> true;
         };
         confirmed = level;

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -119,7 +120,7 @@ class TailCopySpaceTest {
     }
 
     @Test
-    void eachShortageIsConfirmedAfterFiveSecondsOrHalfwayToFull() throws IOException {
+    void eachShortageIsConfirmedAfterFiveSecondsBelowTheMarkOrWellBelowIt() throws IOException {
         DirectorySpace space = open(storage).spaces().getFirst();
         long[][] timesAndFreeBytes = {
             {0, 2_990_000},
@@ -127,8 +128,10 @@ class TailCopySpaceTest {
             {5_000, 2_990_000},
             {5_100, 5_000_000},
             {60_000, 2_990_000},
-            {60_100, 2_940_000},
-            {60_200, 2_990_000}
+            {64_900, 3_000_000},
+            {65_000, 2_990_000},
+            {65_100, 2_980_000},
+            {65_200, 3_000_000}
         };
         var confirmed = new ArrayList<Boolean>();
 
@@ -138,19 +141,20 @@ class TailCopySpaceTest {
             confirmed.add(space.isConfirmedShort());
         }
 
-        assertThat(confirmed).containsExactly(false, false, true, false, false, true, true);
+        assertThat(confirmed).containsExactly(false, false, true, false, false, false, false, true, true);
     }
 
-    @Test
-    void aCleanupNeedsOnlyToReachTheMark() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCleanupNeedsOnlyToReachTheMarkUnlessATopicIsRejected(boolean rejected) throws IOException {
         DirectorySpace space = open(storage).spaces().getFirst();
         leaveFree(2_990_000);
         space.look(MARKS, 0);
+        space.overBudget(rejected ? Set.of("o") : Set.of());
         leaveFree(3_000_000);
 
-        assertThat(space.look(MARKS, 4_900).level()).isEqualTo(SpaceLevel.SHORT);
-        assertThat(space.look(MARKS, 5_000).level()).isEqualTo(SpaceLevel.AMPLE);
-        assertThat(space.isConfirmedShort()).isFalse();
+        assertThat(space.look(MARKS, 5_000).level()).isEqualTo(SpaceLevel.SHORT);
+        assertThat(space.isConfirmedShort()).isEqualTo(rejected);
     }
 
     @Test
