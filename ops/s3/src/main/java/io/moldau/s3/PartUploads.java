@@ -52,7 +52,7 @@ final class PartUploads {
     void send(long size, long partBytes, int maxThreads, Sender sender) throws StoreException {
         int parts = Math.toIntExact(Math.ceilDiv(size, partBytes));
         long start = nanoTime.getAsLong();
-        long threads = start - sequentialUntilNanos < 0 ? 1 : Math.min(partsInTime, Math.min(maxThreads, parts));
+        long threads = isSequential() ? 1 : Math.min(partsInTime, Math.min(maxThreads, parts));
         Set<Integer> sent = threads > 1 ? new ConcurrentAttempt(parts, sender).run(threads) : Set.of();
         try {
             for (int index = 0; index < parts; index++) {
@@ -71,7 +71,11 @@ final class PartUploads {
         partsInTime = (long) (timeoutNanos / (2 * nanosPerPart));
     }
 
-    /// Lets the uploads that begin in the next [#SEQUENTIAL_TIMEOUTS] send one part at a time.
+    private boolean isSequential() {
+        return nanoTime.getAsLong() - sequentialUntilNanos < 0;
+    }
+
+    /// Makes all uploads send one part at a time for [#SEQUENTIAL_TIMEOUTS].
     void staySequential() {
         sequentialUntilNanos = nanoTime.getAsLong() + SEQUENTIAL_TIMEOUTS * timeoutNanos;
     }
@@ -109,6 +113,9 @@ final class PartUploads {
                 for (int index = next.getAndIncrement(); index < parts; index = next.getAndIncrement()) {
                     sender.send(index);
                     sent.add(index);
+                    if (isSequential()) {
+                        return;
+                    }
                 }
             } catch (StoreException | RuntimeException | Error e) {
                 // If the cause lasts, the caller meets it on its own thread.

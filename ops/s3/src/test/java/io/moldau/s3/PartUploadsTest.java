@@ -90,6 +90,22 @@ class PartUploadsTest {
     }
 
     @Test
+    void throttlingAlsoSlowsTheRunningUpload() throws Exception {
+        measure(200, 1);
+        Thread caller = Thread.currentThread();
+        var sentAlone = new CopyOnWriteArrayList<Integer>();
+
+        uploads.send(5 * PART_BYTES, PART_BYTES, 2, index -> {
+            uploads.staySequential();
+            if (Thread.currentThread().equals(caller)) {
+                sentAlone.add(index);
+            }
+        });
+
+        assertThat(sentAlone).containsExactly(2, 3, 4);
+    }
+
+    @Test
     void aFailureStartsNoFurtherPartAndWaitsForTheRunningOnes() throws Exception {
         measure(200, 1);
         var begun = new CopyOnWriteArrayList<Integer>();
