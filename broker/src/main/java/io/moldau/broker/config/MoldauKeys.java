@@ -165,7 +165,8 @@ public final class MoldauKeys {
             .defaultTo(-1L)
             .describedAs("Free disk space below which a log directory counts as low: topics over their"
                     + " `moldau.storage.budget.bytes` reject records and retention runs at once, until 1.5"
-                    + " times as much is free. -1 is a tenth of the disk, at most 5 GiB.");
+                    + " times as much is free. A slight shortage of under 5 s ends at this value."
+                    + " -1 is a tenth of the disk, at most 5 GiB.");
 
     public static final ConfigKey<Long> STORAGE_FULL_BYTES = ConfigKey.of(
                     "moldau.storage.full.bytes", ConfigType.longAtLeast(-1L))

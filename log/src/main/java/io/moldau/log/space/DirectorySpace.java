@@ -57,6 +57,9 @@ public final class DirectorySpace {
     /// How long retention and the deletion of removed segments get to end a shortage before records are deleted early.
     private static final long CLEANUP_MS = 5_000;
 
+    /// Brief shortages within this time share one pair of log lines.
+    private static final long BRIEF_SHORTAGE_LOG_MS = 60_000;
+
     /// A controller's start preallocates 1 MiB for its log, beside smaller files.
     private static final long CONTROLLER_START_BYTES = 2 << 20;
 
@@ -70,7 +73,8 @@ public final class DirectorySpace {
     /// Written under this object's lock.
     private volatile State state = UNKNOWN;
 
-    /// The level without temporary copies, to which the hysteresis applies. Written under this object's lock.
+    /// The level without temporary copies, to which the hysteresis applies once [#isConfirmedShort]. Written under
+    /// this object's lock.
     private volatile SpaceLevel confirmed = SpaceLevel.AMPLE;
 
     private volatile boolean deletesEarly;
@@ -86,6 +90,8 @@ public final class DirectorySpace {
     // Guarded by this.
     private boolean ranOut;
     private boolean reserveFailed;
+    private SpaceLevel logged = SpaceLevel.AMPLE;
+    private long loggedAtMs;
     private long cleanupEndMs;
     private long fullUntilMs = Long.MIN_VALUE;
 
@@ -267,6 +273,7 @@ public final class DirectorySpace {
                 essentialBytes.accumulateAndGet(reserved / 4, Math::min);
             }
             timesFull++;
+            logged = SpaceLevel.FULL;
             if (state.level() != SpaceLevel.FULL) {
                 LOG.warn(
                         "The disk is full; produce requests are rejected until space is freed path={} cause=\"{}\"",
@@ -423,14 +430,16 @@ public final class DirectorySpace {
         long lacking = Math.max(0, marks.reserveBytes() - held);
         long free = Math.max(0, usable - lacking);
         boolean waiting = nowMs < fullUntilMs;
-        SpaceLevel level = waiting ? SpaceLevel.FULL : marks.next(confirmed, free);
+        // A brief shortage ends at the mark. With hysteresis it would either last or cost the trash.
+        SpaceLevel from = deletesEarly ? confirmed : SpaceLevel.AMPLE;
+        SpaceLevel level = waiting ? SpaceLevel.FULL : marks.next(from, free);
         // The cluster's marks may be lower than the node's. Until they are known, only a start's own need is certain.
         long least = Math.min(marks.fullBytes(), CONTROLLER_START_BYTES);
         SpaceMarks certain = marksKnown ? marks : new SpaceMarks(least, least, 0);
         long temporary = temporaryOnNode.getAsLong();
         long freeWithoutCopies = Math.min(free, Long.MAX_VALUE - temporary) + temporary;
         SpaceLevel withoutCopies =
-                waiting && confirmed == SpaceLevel.FULL ? SpaceLevel.FULL : certain.next(confirmed, freeWithoutCopies);
+                waiting && confirmed == SpaceLevel.FULL ? SpaceLevel.FULL : certain.next(from, freeWithoutCopies);
         boolean reserving = mayReserve.getAsBoolean();
         // A failed attempt releases the last part too, and with a full mark of 0 a short disk can have no space at all.
         boolean fits =
@@ -452,8 +461,11 @@ public final class DirectorySpace {
                 fullUntilMs = nowMs + FULL_MS;
             }
         }
-        if (level != before.level()) {
-            tell(before.level(), level, usable, total);
+        boolean briefShortageEnded = logged == SpaceLevel.SHORT && level == SpaceLevel.AMPLE && !deletesEarly;
+        if (level != logged && (!briefShortageEnded || nowMs - loggedAtMs >= BRIEF_SHORTAGE_LOG_MS)) {
+            tell(logged, level, usable, total);
+            logged = level;
+            loggedAtMs = nowMs;
         }
         State now = new State(level, usable, total, held > 0 && reserve.hasMore(), before.overBudget());
         confirm(withoutCopies, certain, freeWithoutCopies, nowMs);
@@ -471,13 +483,11 @@ public final class DirectorySpace {
     }
 
     private void confirm(SpaceLevel level, SpaceMarks marks, long freeBytes, long nowMs) {
-        long missing = marks.shortBytes() - freeBytes;
-        // The hysteresis alone is no reason to delete records, unless it rejects produce requests.
-        if (confirmed == SpaceLevel.AMPLE || (missing <= 0 && state.overBudget().isEmpty())) {
+        if (confirmed == SpaceLevel.AMPLE) {
             cleanupEndMs = nowMs + CLEANUP_MS;
         }
         // A purge takes seconds too, and needs most of the space between the marks.
-        boolean urgent = missing > (marks.shortBytes() - marks.fullBytes()) / 8;
+        boolean urgent = marks.shortBytes() - freeBytes > (marks.shortBytes() - marks.fullBytes()) / 8;
         deletesEarly = switch (level) {
             case AMPLE -> false;
             case SHORT -> deletesEarly || urgent || nowMs >= cleanupEndMs;

@@ -31,13 +31,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
-import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The disk space that the copy of a log's tail uses until the log is truncated.
@@ -145,16 +145,16 @@ class TailCopySpaceTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aCleanupNeedsOnlyToReachTheMarkUnlessATopicIsRejected(boolean rejected) throws IOException {
+    @CsvSource({"400, AMPLE", "5000, SHORT"})
+    void onlyABriefShortageEndsAtTheMark(long lastsMs, SpaceLevel afterwards) throws IOException {
         DirectorySpace space = open(storage).spaces().getFirst();
         leaveFree(2_990_000);
         space.look(MARKS, 0);
-        space.overBudget(rejected ? Set.of("o") : Set.of());
+        space.look(MARKS, lastsMs);
         leaveFree(3_000_000);
 
-        assertThat(space.look(MARKS, 5_000).level()).isEqualTo(SpaceLevel.SHORT);
-        assertThat(space.isConfirmedShort()).isEqualTo(rejected);
+        assertThat(space.look(MARKS, lastsMs + 100).level()).isEqualTo(afterwards);
+        assertThat(space.isConfirmedShort()).isEqualTo(afterwards == SpaceLevel.SHORT);
     }
 
     @Test
