@@ -48,7 +48,7 @@ final class RecoveryPoints {
         }
         // Both write the indexes that a quiet log has only in memory, and the last space is for commits and markers.
         SpaceLevel space = log.space().level();
-        if (countLag(log) >= MAX_ROUNDS_UNFLUSHED && space == SpaceLevel.AMPLE) {
+        if (countLag(log) >= MAX_ROUNDS_UNFLUSHED && log.space().isAboveShortMark()) {
             log.flush();
         } else if (space != SpaceLevel.FULL) {
             log.advanceRecoveryPoint();

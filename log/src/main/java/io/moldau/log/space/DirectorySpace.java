@@ -92,7 +92,8 @@ public final class DirectorySpace {
     private boolean reserveFailed;
     private SpaceLevel logged = SpaceLevel.AMPLE;
     private long loggedAtMs;
-    private long cleanupEndMs;
+    private long shortMs;
+    private long checkedAtMs;
     private long fullUntilMs = Long.MIN_VALUE;
 
     /// Of a log directory.
@@ -363,6 +364,14 @@ public final class DirectorySpace {
         return deletesEarly;
     }
 
+    /// Whether the level is ample, or short only by its hysteresis.
+    public boolean isAboveShortMark() {
+        State now = state;
+        return now.level() == SpaceLevel.AMPLE
+                || (now.level() == SpaceLevel.SHORT
+                        && now.usableBytes() >= marks(now.totalBytes()).shortBytes());
+    }
+
     /// How much can be written before space is short; by the default limits until the first [#look].
     public long spareBytes() throws IOException {
         SpaceMarks marks = marks(storage.totalBytes(path));
@@ -483,14 +492,15 @@ public final class DirectorySpace {
     }
 
     private void confirm(SpaceLevel level, SpaceMarks marks, long freeBytes, long nowMs) {
-        if (confirmed == SpaceLevel.AMPLE) {
-            cleanupEndMs = nowMs + CLEANUP_MS;
-        }
+        // A balance, because retention can interrupt a lasting shortage for a moment every few seconds.
+        long elapsedMs = Math.clamp(nowMs - checkedAtMs, 0, CLEANUP_MS);
+        shortMs = Math.clamp(shortMs + (confirmed == SpaceLevel.AMPLE ? -elapsedMs : elapsedMs), 0, CLEANUP_MS);
+        checkedAtMs = nowMs;
         // A purge takes seconds too, and needs most of the space between the marks.
         boolean urgent = marks.shortBytes() - freeBytes > (marks.shortBytes() - marks.fullBytes()) / 8;
         deletesEarly = switch (level) {
             case AMPLE -> false;
-            case SHORT -> deletesEarly || urgent || nowMs >= cleanupEndMs;
+            case SHORT -> deletesEarly || urgent || shortMs == CLEANUP_MS;
             case FULL -> true;
         };
         confirmed = level;

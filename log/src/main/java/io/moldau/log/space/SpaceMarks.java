@@ -3,7 +3,7 @@ package io.moldau.log.space;
 /// Where the watermarks of one volume are. Pure.
 ///
 /// A mark counts as passed upwards again only when half as much again is free, so that a volume at a mark does not
-/// open and close its topics with every deleted file.
+/// open and close its topics with every deleted file. [DirectorySpace] exempts a brief shortage.
 ///
 /// @param shortBytes below it space is short
 /// @param fullBytes below it the volume counts as full; at most `shortBytes`

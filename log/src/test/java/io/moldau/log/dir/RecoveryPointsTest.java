@@ -92,6 +92,22 @@ class RecoveryPointsTest {
     }
 
     @Test
+    void fsyncsResumeAtTheShortMarkWithoutItsHysteresis() {
+        fixture.append(fixture.batch(1));
+        PartitionLog log = fixture.log();
+        fillDisk(log);
+        log.space().look(new MarkSettings(110 << 20, 1 << 20, 0), time.milliseconds());
+        runRounds(12);
+        assertThat(log.view().recoveryPoint()).isZero();
+
+        log.space().look(new MarkSettings(90 << 20, 1 << 20, 0), time.milliseconds());
+        runRounds(1);
+
+        assertThat(log.space().level()).isEqualTo(SpaceLevel.SHORT);
+        assertThat(log.view().recoveryPoint()).isEqualTo(1);
+    }
+
+    @Test
     void theScrubWritesNoIndexOnAFullDisk() {
         fixture.append(fixture.batch(1));
         fixture.dirs().checkpoint();

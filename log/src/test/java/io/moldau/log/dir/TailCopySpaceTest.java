@@ -157,6 +157,22 @@ class TailCopySpaceTest {
         assertThat(space.isConfirmedShort()).isEqualTo(afterwards == SpaceLevel.SHORT);
     }
 
+    @ParameterizedTest
+    @CsvSource({"400, false", "900, true"})
+    void repeatedShortagesAddUpIfTheyTakeMostOfTheTime(long shortMs, boolean confirmed) throws IOException {
+        DirectorySpace space = open(storage).spaces().getFirst();
+
+        for (long nowMs = 0; nowMs < 20_000; nowMs += 1_000) {
+            leaveFree(2_990_000);
+            space.look(MARKS, nowMs);
+            space.look(MARKS, nowMs + shortMs - 1);
+            leaveFree(3_000_000);
+            space.look(MARKS, nowMs + shortMs);
+        }
+
+        assertThat(space.isConfirmedShort()).isEqualTo(confirmed);
+    }
+
     @Test
     void aCopyDoesNotHideADiskThatIsFullWithoutIt() throws Exception {
         DirectorySpace space = openWithTail(FLUSHED, true).spaces().getFirst();
