@@ -276,7 +276,9 @@ final class ShareGroups {
         var offsets = new TreeMap<Uuid, Map<Integer, Long>>();
         missing.forEach((id, topic) -> {
             var ofTopic = new TreeMap<Integer, Long>();
-            topic.partitions().forEach(partition -> ofTopic.put(partition, UNDECIDED));
+            // All records of an added partition were written after the group began.
+            long start = group.partitions().initialized().containsKey(id) ? 0 : UNDECIDED;
+            topic.partitions().forEach(partition -> ofTopic.put(partition, start));
             offsets.put(id, ofTopic);
         });
         var partitions = group.partitions().founding(missing);

@@ -80,6 +80,21 @@ class ShareGroupsTest {
     }
 
     @Test
+    void onlyAnAddedPartitionBeginsAtItsStart() {
+        var known = it.base().topic("t", 1);
+        it.settle("a", "t", "u");
+        it.base().topic("t", 2);
+        var other = it.base().topic("u", 1);
+
+        it.heartbeat(it.beat("a", it.group().member("a").epoch()));
+
+        assertThat(it.questions().getFirst().topics())
+                .map(topic ->
+                        Map.entry(topic.topicId(), topic.partitions().getFirst().startOffset()))
+                .containsExactlyInAnyOrder(Map.entry(known, 0L), Map.entry(other, -1L));
+    }
+
+    @Test
     void newPartitionsFollow() {
         var topic = it.base().topic("t", 1);
         it.settle("a", "t");
