@@ -381,8 +381,26 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} deleted records that a work queue had not finished"
-          description: "Retention or compaction removed them first. Raise the retention of the topic, or add consumers."
+          description: "The cause is DeleteRecords or corruption, or retention or compaction below level 9 of moldau.version."
           runbook_url: "ops/docs/operations.md#moldauqueuerecordsdeleted"
+      - alert: MoldauRetentionHeld
+        expr: "moldau_hazards{kind=\"retention_held\"} > 0"
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} keeps records beyond their retention for a work queue"
+          description: "Its disk use grows. `moldau doctor` names the group: run its consumers, or delete it."
+          runbook_url: "ops/docs/operations.md#moldauretentionheld"
+      - alert: MoldauDeadLettersBlocked
+        expr: "moldau_hazards{kind=\"dead_letters_blocked\"} > 0"
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} cannot write a share group's dead letters"
+          description: "Their records stay unfinished, and can stop the group. `moldau doctor` names the group and the cause."
+          runbook_url: "ops/docs/operations.md#moldaudeadlettersblocked"
       - alert: MoldauQueueReadFailures
         expr: "increase(moldau_share_read_failures_total[5m]) > 0"
         for: 2m

@@ -821,8 +821,52 @@ tests:
               instance: "a:9644"
             exp_annotations:
               summary: "a:9644 deleted records that a work queue had not finished"
-              description: "Retention or compaction removed them first. Raise the retention of the topic, or add consumers."
+              description: "The cause is DeleteRecords or corruption, or retention or compaction below level 9 of moldau.version."
               runbook_url: "ops/docs/operations.md#moldauqueuerecordsdeleted"
+  - interval: 30s
+    name: MoldauRetentionHeld
+    input_series:
+      - series: "moldau_hazards{kind=\"retention_held\",instance=\"a:9644\"}"
+        values: "0x4 1x20"
+      - series: "moldau_hazards{kind=\"retention_held\",instance=\"b:9644\"}"
+        values: "0x24"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauRetentionHeld
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauRetentionHeld
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              kind: "retention_held"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 keeps records beyond their retention for a work queue"
+              description: "Its disk use grows. `moldau doctor` names the group: run its consumers, or delete it."
+              runbook_url: "ops/docs/operations.md#moldauretentionheld"
+  - interval: 30s
+    name: MoldauDeadLettersBlocked
+    input_series:
+      - series: "moldau_hazards{kind=\"dead_letters_blocked\",instance=\"a:9644\"}"
+        values: "0x4 1x20"
+      - series: "moldau_hazards{kind=\"dead_letters_blocked\",instance=\"b:9644\"}"
+        values: "0x24"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauDeadLettersBlocked
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauDeadLettersBlocked
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              kind: "dead_letters_blocked"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 cannot write a share group's dead letters"
+              description: "Their records stay unfinished, and can stop the group. `moldau doctor` names the group and the cause."
+              runbook_url: "ops/docs/operations.md#moldaudeadlettersblocked"
   - interval: 30s
     name: MoldauQueueReadFailures
     input_series:

@@ -17,9 +17,11 @@ import io.moldau.broker.component.data.DataComponent;
 import io.moldau.broker.component.load.LoadComponent;
 import io.moldau.broker.component.maintenance.MaintenanceComponent;
 import io.moldau.broker.component.replicas.ReplicaComponent;
+import io.moldau.broker.component.share.QueueHolds;
 import io.moldau.broker.component.share.QueueStatusComponent;
 import io.moldau.broker.component.share.QueueStatusService;
 import io.moldau.broker.component.share.ShareDeliveryComponent;
+import io.moldau.broker.component.share.ShareStartsService;
 import io.moldau.broker.component.silence.SilenceComponent;
 import io.moldau.broker.component.storage.StorageComponent;
 import io.moldau.broker.component.store.StoreComponent;
@@ -66,6 +68,7 @@ public final class BrokerAssembly {
     private final ShareStateComponent shareState;
     private final BackupComponent backup;
     private final QueueStatusComponent queues;
+    private final QueueHolds holds;
     private final List<Component> components;
     private final NodeView.Broker view;
     private volatile @Nullable MetadataCopy metadataCopy;
@@ -104,6 +107,7 @@ public final class BrokerAssembly {
 
         this.queues = new QueueStatusComponent(
                 node, replicas.partitions(), shareDelivery.sessions().partitions(), shareState.coordinator());
+        this.holds = new QueueHolds(node, logs, replicas.partitions(), shareState.coordinator());
         this.backup = new BackupComponent(
                 node, stores.backup(), replicas.partitions(), logs.cleaner(), transactions.log(), epoch);
         this.components = List.of(
@@ -120,10 +124,10 @@ public final class BrokerAssembly {
                 new TelemetryComponent(node, meters.clients()),
                 new SilenceComponent(node, replicas.partitions().peerActivity(), epoch),
                 new LoadComponent(node, logs, replicas.partitions(), epoch),
-                new TierComponent(node, stores.tier(), replicas.partitions(), epoch),
+                new TierComponent(node, stores.tier(), replicas.partitions(), holds, epoch),
                 backup,
                 new TrashComponent(node, logs),
-                new MaintenanceComponent(node, logs),
+                new MaintenanceComponent(node, logs, holds),
                 stores);
 
         this.view = new NodeView.Broker(
@@ -195,6 +199,10 @@ public final class BrokerAssembly {
     /// Serves the requests of the broker that takes a backup.
     public CutService cuts() {
         return backup.cuts();
+    }
+
+    public ShareStartsService shareStarts() {
+        return holds.service();
     }
 
     public QueueStatusService queueStatus() {

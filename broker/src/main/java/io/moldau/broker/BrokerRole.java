@@ -64,7 +64,7 @@ final class BrokerRole {
                 new OperatorRequests(
                         node.platform().controller(),
                         node::image,
-                        assembly.cuts().or(assembly.queueStatus())),
+                        assembly.cuts().or(assembly.queueStatus()).or(assembly.shareStarts())),
                 base.quotas(),
                 node.settings().connectionRates(node.resolver(), node::image, node.background()),
                 requests,

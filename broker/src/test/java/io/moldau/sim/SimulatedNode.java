@@ -9,6 +9,7 @@ import io.moldau.broker.component.Platform;
 import io.moldau.broker.component.Publishers;
 import io.moldau.broker.component.backup.CutService;
 import io.moldau.broker.component.share.QueueStatusService;
+import io.moldau.broker.component.share.ShareStartsService;
 import io.moldau.broker.config.ConfigResolver;
 import io.moldau.broker.config.LogLevels;
 import io.moldau.broker.config.NodeConfig;
@@ -215,7 +216,8 @@ final class SimulatedNode extends Machine {
             BrokerRegistrar registrar,
             RequestRouter router,
             CutService cuts,
-            QueueStatusService queues) {
+            QueueStatusService queues,
+            ShareStartsService shareStarts) {
         PartitionRegistry partitions() {
             return view.partitions();
         }
@@ -367,7 +369,8 @@ final class SimulatedNode extends Machine {
                     assembly.registrar(),
                     router,
                     assembly.cuts(),
-                    assembly.queueStatus());
+                    assembly.queueStatus(),
+                    assembly.shareStarts());
         }
 
         private Platform platform(SeenMetadata seen) {
@@ -488,7 +491,9 @@ final class SimulatedNode extends Machine {
             }
             var response = broker.queues().serves(key)
                     ? broker.queues().serve(body.duplicate(), Rights.ALL)
-                    : broker.cuts().serve(body.duplicate());
+                    : broker.shareStarts().serves(key)
+                            ? broker.shareStarts().serve(body.duplicate())
+                            : broker.cuts().serve(body.duplicate());
             var _ = response.whenComplete(answer);
         }
 

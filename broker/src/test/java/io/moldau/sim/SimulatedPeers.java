@@ -1,5 +1,6 @@
 package io.moldau.sim;
 
+import io.moldau.broker.component.share.ShareStartsService;
 import io.moldau.broker.peer.PeerClient;
 import io.moldau.broker.peer.PeerClients;
 import io.moldau.broker.peer.PeerResponse;
@@ -72,7 +73,9 @@ record SimulatedPeers(SimulatedCluster cluster, SimulatedNode node) implements P
             }
             int to = connection.to();
             return connection.<ByteBuffer>call(
-                    apiKey == QueueCalls.STATUS.key() ? "QUEUE_STATUS" : "CUT",
+                    apiKey == QueueCalls.STATUS.key()
+                            ? "QUEUE_STATUS"
+                            : apiKey == ShareStartsService.KEY ? "SHARE_STARTS" : "CUT",
                     timeoutMs,
                     (exchange, answer) ->
                             Objects.requireNonNull(cluster.processAt(to)).serveOwn(exchange, apiKey, body, answer));

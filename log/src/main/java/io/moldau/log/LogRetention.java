@@ -5,6 +5,7 @@ import io.moldau.log.space.SpaceLevel;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Lets go of a log's oldest segments when they are too old, too many or below the log start.
@@ -50,8 +51,9 @@ final class LogRetention {
 
     /// Holds the lock for no file but that of a new active segment.
     ///
+    /// @param permittedEnd as [RemovalGate#permittedEnd]
     /// @return how many segments nobody reads from now on
-    int deleteOldSegments(long nowMs) {
+    int deleteOldSegments(long nowMs, LongUnaryOperator permittedEnd) {
         if (home.isRetired() || !home.hasDirectory() || !content.isKnown()) {
             return 0;
         }
@@ -64,7 +66,7 @@ final class LogRetention {
                 return 0;
             }
             seen = content.opened();
-            int count = scan.deletable(seen, config, content.highWatermark(), nowMs);
+            int count = permitted(seen, scan.deletable(seen, config, content.highWatermark(), nowMs), permittedEnd);
             scanned = true;
             if (count == seen.segments().length - 1 && isAllDeleted(seen)) {
                 count++;
@@ -77,6 +79,18 @@ final class LogRetention {
             }
             throw scanned ? home.unlessFull(e) : home.readFailed(e);
         }
+    }
+
+    /// How many of the expired segments may be deleted.
+    private static int permitted(LogState seen, int expired, LongUnaryOperator permittedEnd) {
+        long start = seen.view().logStartOffset();
+        long wanted = expired > 0 && seen.endOf(expired - 1) > start ? seen.endOf(expired - 1) : RemovalGate.NOTHING;
+        long limit = Math.max(start, permittedEnd.applyAsLong(wanted));
+        int count = expired;
+        while (count > 0 && seen.endOf(count - 1) > limit) {
+            count--;
+        }
+        return count;
     }
 
     /// Whether the newest segment is worth nothing either, and space is short.

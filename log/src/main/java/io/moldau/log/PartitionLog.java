@@ -689,7 +689,12 @@ public final class PartitionLog implements ScrubbedLog {
     ///
     /// @return how many
     public int deleteOldSegments(long nowMs) {
-        return retention.deleteOldSegments(nowMs);
+        return deleteOldSegments(nowMs, RemovalGate.OPEN);
+    }
+
+    /// As [#deleteOldSegments(long)], as far as the gate permits. Segments below the log start need no permission.
+    public int deleteOldSegments(long nowMs, RemovalGate gate) {
+        return retention.deleteOldSegments(nowMs, end -> gate.permittedEnd(this, RemovalGate.Kind.RETENTION, end));
     }
 
     /// What keeps old segments, as the last [#deleteOldSegments] found; null if nothing does.

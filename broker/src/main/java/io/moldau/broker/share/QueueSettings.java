@@ -34,7 +34,7 @@ public record QueueSettings(
         }
     }
 
-    boolean isPlain() {
+    public boolean isPlain() {
         return !headers && backoff.firstMs() == 0 && ttlMs == 0 && !keyOrder && filter.equals(HeaderFilter.ALL);
     }
 }

@@ -6,6 +6,7 @@ import io.moldau.common.time.Time;
 import io.moldau.log.BatchReader;
 import io.moldau.log.LogMetrics;
 import io.moldau.log.PartitionLog;
+import io.moldau.log.RemovalGate;
 import io.moldau.log.clean.CleanerConfig;
 import io.moldau.log.clean.Cleaning;
 import io.moldau.log.clean.CleaningPace;
@@ -216,6 +217,13 @@ public final class LogCleaner {
     }
 
     private CleaningPolicy.Verdict look(PartitionLog log, SegmentSet view, long nowMs) throws IOException {
+        var verdict = look(log, view, view.lastStableOffset(), nowMs);
+        long wanted = verdict.due() ? verdict.upTo() : RemovalGate.NOTHING;
+        long permitted = dirs.removalGate().permittedEnd(log, RemovalGate.Kind.COMPACTION, wanted);
+        return permitted < wanted ? look(log, view, permitted, nowMs) : verdict;
+    }
+
+    private CleaningPolicy.Verdict look(PartitionLog log, SegmentSet view, long end, long nowMs) throws IOException {
         var config = log.config();
         Expiring known = expiring.get(log);
         var policy = new CleaningPolicy(
@@ -227,7 +235,7 @@ public final class LogCleaner {
                 view.cleanedUpTo(),
                 view.localLogStartOffset(),
                 view.logEndOffset(),
-                view.lastStableOffset(),
+                end,
                 known == null ? 0 : known.deferred.bytes(),
                 nowMs);
     }

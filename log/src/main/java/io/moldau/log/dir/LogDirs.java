@@ -12,6 +12,7 @@ import io.moldau.log.LogEnvironment;
 import io.moldau.log.LogMetrics;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.RecordMemory;
+import io.moldau.log.RemovalGate;
 import io.moldau.log.WatchList;
 import io.moldau.log.producer.ProducerMemory;
 import io.moldau.log.segment.SegmentMemory;
@@ -80,6 +81,7 @@ public final class LogDirs implements AutoCloseable {
     private final Map<TopicPartition, Path> preferred;
 
     private volatile Set<Path> cordoned = Set.of();
+    private volatile RemovalGate removalGate = RemovalGate.OPEN;
 
     private LogDirs(LogEnvironment environment, LogDirsConfig config) {
         this.environment = environment;
@@ -702,15 +704,28 @@ public final class LogDirs implements AutoCloseable {
             if (!isOnline(log)) {
                 continue;
             }
-            try {
-                log.deleteOldSegments(nowMs);
-            } catch (ApiException | StorageException e) {
-                LOG.warn("Retention skips a log partition={} reason={}", log.topicPartition(), e.getMessage());
-            }
+            runRetention(log, nowMs);
             heldByFuture += log.heldRetention() == null ? 0 : 1;
             doomedBytes += log.doomedBytes();
         }
         environment.metrics().retentionLooked(heldByFuture, doomedBytes);
+    }
+
+    void runRetention(PartitionLog log, long nowMs) {
+        try {
+            log.deleteOldSegments(nowMs, removalGate);
+        } catch (ApiException | StorageException e) {
+            LOG.warn("Retention skips a log partition={} reason={}", log.topicPartition(), e.getMessage());
+        }
+    }
+
+    /// Retention and compaction remove only what the gate permits. To be called before either runs.
+    public void limitRemovals(RemovalGate gate) {
+        removalGate = gate;
+    }
+
+    RemovalGate removalGate() {
+        return removalGate;
     }
 
     void flushRolled() {

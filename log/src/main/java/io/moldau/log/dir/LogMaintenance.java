@@ -7,6 +7,8 @@ import io.moldau.log.PartitionLog;
 import io.moldau.log.producer.ProducerMemory;
 import io.moldau.log.space.SpaceLevel;
 import io.moldau.log.storage.StorageException;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -36,6 +38,7 @@ public final class LogMaintenance {
     private final LogDirsConfig config;
     private final ProducerEviction producerEviction;
     private final RecoveryPoints recoveryPoints;
+    private final Queue<PartitionLog> requested = new ConcurrentLinkedQueue<>();
     private long lastRoundMs;
     /// The wall clock without its steps back, each of which would postpone retention and checkpoints for as long.
     private long scheduleMs;
@@ -87,17 +90,39 @@ public final class LogMaintenance {
             nextRetentionMs = Durations.afterMs(scheduleMs, config.retentionCheckIntervalMs());
             nextPressedRetentionMs = scheduleMs + PRESSED_RETENTION_MS;
             attempt(() -> dirs.runRetention(nowMs));
-            if (dirs.watchedLogs().stream().anyMatch(log -> log.hasDoomedFiles(Long.MIN_VALUE))) {
-                // Before the files go: with digests that still count their aborts, a start would read the whole log.
-                attempt(dirs::saveChanged);
-            }
+            saveBeforeDeletions();
         }
+        runRequestedRetention(nowMs);
         if (scheduleMs >= nextProducerExpiryMs) {
             nextProducerExpiryMs = Durations.afterMs(scheduleMs, config.producerIdCheckIntervalMs());
             dirs.logs().forEach(log -> log.expireProducers(nowMs));
         }
         advanceRecoveryPoints();
         deleteDoomed(nowMs);
+    }
+
+    /// Has retention check the log in the next round, ahead of its interval. Any thread.
+    public void requestRetention(PartitionLog log) {
+        requested.add(log);
+    }
+
+    private void runRequestedRetention(long nowMs) {
+        if (requested.isEmpty()) {
+            return;
+        }
+        for (var log = requested.poll(); log != null; log = requested.poll()) {
+            if (dirs.isOnline(log)) {
+                dirs.runRetention(log, nowMs);
+            }
+        }
+        saveBeforeDeletions();
+    }
+
+    /// With digests that still count the aborts of deleted files, a start would read the whole log.
+    private void saveBeforeDeletions() {
+        if (dirs.watchedLogs().stream().anyMatch(log -> log.hasDoomedFiles(Long.MIN_VALUE))) {
+            attempt(dirs::saveChanged);
+        }
     }
 
     /// Each flushed log takes fsyncs, so the rest wait for the next round.

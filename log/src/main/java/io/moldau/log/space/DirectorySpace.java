@@ -70,6 +70,8 @@ public final class DirectorySpace {
     private final AtomicLong essentialBytes = new AtomicLong();
     private final TemporaryBytes temporaryBytes = new TemporaryBytes();
 
+    private volatile Set<String> heldByQueues = Set.of();
+
     /// Written under this object's lock.
     private volatile State state = UNKNOWN;
 
@@ -185,7 +187,7 @@ public final class DirectorySpace {
         State now = state;
         return switch (now.level()) {
             case AMPLE -> null;
-            case SHORT -> now.overBudget().contains(topic) ? overBudget(topic, now) : null;
+            case SHORT -> now.overBudget().contains(topic) ? overBudget(topic, now) : heldByQueue(topic, now);
             case FULL -> full(now);
         };
     }
@@ -196,6 +198,21 @@ public final class DirectorySpace {
                 ? null
                 : "Log directory '" + path + "' has only the space for its metadata and restarts left: it rejects"
                         + " offset commits and transaction markers. Delete topics or free disk space.";
+    }
+
+    /// These topics grow beyond their retention for a work queue. They reject records before all others have to.
+    public void heldByQueues(Set<String> topics) {
+        heldByQueues = Set.copyOf(topics);
+    }
+
+    private @Nullable String heldByQueue(String topic, State now) {
+        return heldByQueues.contains(topic)
+                ? "Topic '" + topic
+                        + "' keeps a work queue's unfinished records beyond its retention while log directory '"
+                        + path + "' is low on disk space (" + mib(now.usableBytes())
+                        + " free). Run or delete the group that 'moldau doctor' names, or free disk space;"
+                        + " writes resume automatically."
+                : null;
     }
 
     private String overBudget(String topic, State now) {

@@ -7,6 +7,7 @@ import static io.moldau.common.MoldauVersion.LEVEL_4;
 import static io.moldau.common.MoldauVersion.LEVEL_6;
 import static io.moldau.common.MoldauVersion.LEVEL_7;
 import static io.moldau.common.MoldauVersion.LEVEL_8;
+import static io.moldau.common.MoldauVersion.LEVEL_9;
 
 import io.moldau.common.MoldauVersion;
 import java.util.List;
@@ -318,7 +319,14 @@ final class FormatTable {
 
             // Level 8: the durability that a broker ran with
             row(LEVEL_8, "RegisterBrokerRequest", "flushed_topics"),
-            row(LEVEL_8, "TopicIds", "ids"));
+            row(LEVEL_8, "TopicIds", "ids"),
+
+            // Level 9: the start offsets that retention waits for
+            row(LEVEL_9, "ShareStartsRequest.Partition", "topic_id partition"),
+            row(LEVEL_9, "ShareStartsRequest", "partitions"),
+            row(LEVEL_9, "ShareStartsResponse.Start", "index offset"),
+            row(LEVEL_9, "ShareStartsResponse.Group", "group_id starts"),
+            row(LEVEL_9, "ShareStartsResponse", "shards groups"));
 
     private FormatTable() {}
 

@@ -67,7 +67,9 @@ class FormatLevelsTest {
             MoldauVersion.LEVEL_7,
             18L,
             MoldauVersion.LEVEL_8,
-            4L);
+            4L,
+            MoldauVersion.LEVEL_9,
+            14L);
 
     @Test
     void everyMessageFieldAndEnumValueHasALevel() throws IOException {

@@ -32,7 +32,10 @@ public enum MoldauVersion {
     LEVEL_7,
 
     /// A registration lists the topics whose records the broker had fsynced.
-    LEVEL_8;
+    LEVEL_8,
+
+    /// Retention and compaction wait for work queues.
+    LEVEL_9;
 
     /// The name of the feature.
     public static final String FEATURE = "moldau.version";
@@ -41,7 +44,7 @@ public enum MoldauVersion {
     public static final MoldauVersion OLDEST = LEVEL_0;
 
     /// The highest level that this release can read and write.
-    public static final MoldauVersion LATEST = LEVEL_8;
+    public static final MoldauVersion LATEST = LEVEL_9;
 
     /// Empty if this release does not know the level.
     public static Optional<MoldauVersion> of(int level) {

@@ -2,6 +2,7 @@ package io.moldau.broker.component.maintenance;
 
 import io.moldau.broker.component.Component;
 import io.moldau.broker.component.NodeContext;
+import io.moldau.broker.component.share.QueueHolds;
 import io.moldau.broker.config.LogKeys;
 import io.moldau.broker.config.MoldauKeys;
 import io.moldau.broker.config.NetworkKeys;
@@ -12,7 +13,7 @@ import io.moldau.broker.scrub.ScrubTask;
 import io.moldau.log.dir.LogDirs;
 
 /// The upkeep of a broker's logs: flushes, checkpoints, retention, compaction and scrub.
-public record MaintenanceComponent(NodeContext node, LogDirs logs) implements Component {
+public record MaintenanceComponent(NodeContext node, LogDirs logs, QueueHolds holds) implements Component {
     private static final long INTERVAL_MS = 500;
 
     @Override
@@ -20,6 +21,7 @@ public record MaintenanceComponent(NodeContext node, LogDirs logs) implements Co
         int timeoutMs = node.config().get(NetworkKeys.REQUEST_TIMEOUT_MS);
         var points = new CompactionPoints(
                 node.nodeId(), logs, node::image, node.partitionClient("compaction", timeoutMs)::compactedUpTo);
+        logs.limitRemovals(holds);
         logs.cleaner().waitForReplicas(points::ofOtherReplicas);
         var cleaners = node.closings()
                 .opened(
@@ -34,6 +36,7 @@ public record MaintenanceComponent(NodeContext node, LogDirs logs) implements Co
         var strays = new StrayReport(logs, node.hazards());
         node.tasks().every(INTERVAL_MS, "maintenance of the logs", () -> {
             logs.runMaintenance(node.time().milliseconds());
+            holds.refresh();
             strays.refresh();
             if (node.config().get(LogKeys.LOG_CLEANER_ENABLE)) {
                 cleaners.adjust();

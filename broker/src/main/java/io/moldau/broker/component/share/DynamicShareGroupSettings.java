@@ -60,8 +60,14 @@ record DynamicShareGroupSettings(ConfigResolver resolver, Supplier<MetadataImage
 
     @Override
     public QueueSettings queue(String groupId, String topic) {
+        return queue(
+                groupId,
+                resolver.ofTopic(QueueConfigKeys.HEADERS, topic, image.get().configs()));
+    }
+
+    QueueSettings queue(String groupId, boolean headers) {
         return new QueueSettings(
-                resolver.ofTopic(QueueConfigKeys.HEADERS, topic, image.get().configs()),
+                headers,
                 new QueueSettings.Backoff(
                         ofGroup(QueueConfigKeys.BACKOFF_MS, groupId),
                         ofGroup(QueueConfigKeys.BACKOFF_MAX_MS, groupId),

@@ -47,7 +47,7 @@ public final class QueueStatusComponent implements Component {
         this.idle = new QueueInspector(partitions, shares, links(node, "idle-queues"));
     }
 
-    private static BrokerLinks links(NodeContext node, String purpose) {
+    static BrokerLinks links(NodeContext node, String purpose) {
         String listener = node.interBrokerListener();
         var links = new BrokerLinks(
                 broker -> broker.listener(listener), purpose, node.platform().brokers(), node::image);

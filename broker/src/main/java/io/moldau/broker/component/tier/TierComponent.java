@@ -9,6 +9,7 @@ import io.moldau.broker.replica.PartitionRegistry;
 import io.moldau.broker.task.Worker;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.common.memory.MemoryUse;
+import io.moldau.log.RemovalGate;
 import io.moldau.log.store.ObjectStore;
 import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataImage;
@@ -25,7 +26,11 @@ public final class TierComponent implements Component {
     private volatile @Nullable Worker worker;
 
     public TierComponent(
-            NodeContext node, Optional<ObjectStore> store, PartitionRegistry partitions, LongSupplier brokerEpoch) {
+            NodeContext node,
+            Optional<ObjectStore> store,
+            PartitionRegistry partitions,
+            RemovalGate gate,
+            LongSupplier brokerEpoch) {
         this.node = node;
         if (store.isEmpty() || !node.config().get(TieredStorageKeys.SYSTEM_ENABLE)) {
             this.task = null;
@@ -38,7 +43,7 @@ public final class TierComponent implements Component {
                 node.platform().buffers(),
                 node.tasks().pool("tier-read", node.config().get(TieredStorageKeys.READER_THREADS)),
                 node.time()));
-        this.task = new TierTask(node, tiers, partitions);
+        this.task = new TierTask(node, tiers, partitions, gate);
     }
 
     @Override

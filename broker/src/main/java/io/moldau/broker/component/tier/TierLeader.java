@@ -7,6 +7,7 @@ import io.moldau.broker.replica.Partition;
 import io.moldau.common.ApiException;
 import io.moldau.log.LogSlice;
 import io.moldau.log.ReadOutcome;
+import io.moldau.log.RemovalGate;
 import io.moldau.log.piece.CorruptBatchException;
 import io.moldau.log.piece.PieceIndex;
 import io.moldau.log.piece.Pieces;
@@ -44,6 +45,7 @@ final class TierLeader {
     private final NodeContext node;
     private final TierStore tiers;
     private final UploadQuota quota;
+    private final RemovalGate gate;
     private final Partition partition;
     final int leaderEpoch;
     private final long deleteDelayNanos;
@@ -70,10 +72,12 @@ final class TierLeader {
             NodeContext node,
             TierStore tiers,
             UploadQuota quota,
+            RemovalGate gate,
             Partition partition,
             int leaderEpoch,
             long deleteDelayMs) {
         this.quota = quota;
+        this.gate = gate;
         this.nextRollNanos = node.time().nanoseconds();
         this.nextAttemptNanos = nextRollNanos;
         this.node = node;
@@ -183,7 +187,10 @@ final class TierLeader {
         var all = new ArrayList<RetentionPolicy.Segment>(manifest.pieces()
                 .subList(manifest.pieceFor(start), manifest.pieces().size()));
         all.addAll(LocalSegments.after(log, from));
-        start = Math.max(start, LocalSegments.expiredBelow(settings.total(), all, log.lastStableOffset(), nowMs));
+        long expired = LocalSegments.expiredBelow(settings.total(), all, log.lastStableOffset(), nowMs);
+        long permitted = gate.permittedEnd(
+                partition.log(), RemovalGate.Kind.TIER_RETENTION, expired > start ? expired : RemovalGate.NOTHING);
+        start = Math.max(start, LocalSegments.expiredBelow(settings.total(), all, permitted, nowMs));
         from = Math.max(from, start);
         if (from < log.localLogStartOffset()) {
             throw new IOException(

@@ -12,6 +12,7 @@ import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
 import io.moldau.common.hazard.Hazard;
+import io.moldau.log.RemovalGate;
 import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.storage.StorageException;
 import io.moldau.log.store.ObjectStore;
@@ -45,6 +46,7 @@ public final class TierTask implements Task {
     private final NodeContext node;
     private final TierStore tiers;
     private final PartitionRegistry partitions;
+    private final RemovalGate gate;
     private final long intervalNanos;
     private final long deleteDelayMs;
     private final Deque<Partition> round = new ArrayDeque<>();
@@ -59,10 +61,11 @@ public final class TierTask implements Task {
     private @Nullable Uuid proposedStoreId;
     private boolean busy;
 
-    public TierTask(NodeContext node, TierStore tiers, PartitionRegistry partitions) {
+    public TierTask(NodeContext node, TierStore tiers, PartitionRegistry partitions, RemovalGate gate) {
         this.node = node;
         this.tiers = tiers;
         this.partitions = partitions;
+        this.gate = gate;
         this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(node.config().get(TieredStorageKeys.TASK_INTERVAL_MS));
         this.rollIntervalNanos =
                 TimeUnit.MILLISECONDS.toNanos(node.config().get(LogKeys.LOG_RETENTION_CHECK_INTERVAL_MS));
@@ -189,7 +192,7 @@ public final class TierTask implements Task {
         if (leads) {
             TierLeader leader = leaders.get(partition);
             if (leader == null || leader.leaderEpoch != epoch) {
-                leader = new TierLeader(node, tiers, quota, partition, epoch, deleteDelayMs);
+                leader = new TierLeader(node, tiers, quota, gate, partition, epoch, deleteDelayMs);
                 leaders.put(partition, leader);
             }
             // Only closed segments are uploaded. Without the interval, a local retention of 0 would make a piece of

@@ -12,7 +12,11 @@ import io.moldau.common.time.Time;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.wire.protocol.Message;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// Serves the state of share groups that this node coordinates: finds the shard of each partition that a
@@ -117,6 +121,27 @@ public final class ShareCoordinator implements AutoCloseable {
                         shard -> CoordinatorResult.of(new Effect.Answer<>(keys, shard.queues())),
                         error -> keys.complete(List.of())),
                 all -> reply.accept(all.stream().flatMap(List::stream).toList()));
+    }
+
+    /// The committed start offsets of the wanted states, by shard. A shard that is still loading is left out.
+    public void startOffsets(
+            Predicate<SharePartitionKey> wanted, Consumer<Map<Integer, Map<SharePartitionKey, Long>>> reply) {
+        List<Integer> shards = List.copyOf(runtime.partitions());
+        Gather.<Integer, Optional<Map<SharePartitionKey, Long>>>all(
+                shards,
+                (partition, offsets) -> runtime.submit(
+                        partition,
+                        shard -> CoordinatorResult.of(
+                                new Effect.Answer<>(offsets, Optional.of(shard.startOffsets(wanted)))),
+                        _ -> offsets.complete(Optional.empty())),
+                all -> {
+                    var byShard = new TreeMap<Integer, Map<SharePartitionKey, Long>>();
+                    for (int i = 0; i < shards.size(); i++) {
+                        int shard = shards.get(i);
+                        all.get(i).ifPresent(offsets -> byShard.put(shard, offsets));
+                    }
+                    reply.accept(byShard);
+                });
     }
 
     // ---- metadata ----

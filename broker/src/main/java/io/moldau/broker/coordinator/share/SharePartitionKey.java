@@ -13,7 +13,7 @@ public record SharePartitionKey(String groupId, Uuid topicId, int partition) {
     }
 
     /// The partition of [ShareStateTopic#NAME], which has so many, whose leader coordinates this one.
-    int statePartition(int partitions) {
+    public int statePartition(int partitions) {
         return KeyHash.partitionFor(groupId, ":" + topicId + ":" + partition, partitions);
     }
 

@@ -33,8 +33,11 @@ import io.moldau.wire.message.ReadShareGroupStateSummaryResponseData;
 import io.moldau.wire.message.WriteShareGroupStateRequestData;
 import io.moldau.wire.message.WriteShareGroupStateResponseData;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The share coordinator for one partition of `__share_group_state`: begins, changes, tells and ends what share
@@ -99,6 +102,18 @@ final class ShareStateShard implements CoordinatorShard {
             }
         });
         return queues;
+    }
+
+    /// The committed start offsets of the wanted states. It waits for no write, since retention may be what frees the
+    /// disk space for one.
+    Map<SharePartitionKey, Long> startOffsets(Predicate<SharePartitionKey> wanted) {
+        var offsets = new HashMap<SharePartitionKey, Long>();
+        for (var entry : states.committedEntries()) {
+            if (wanted.test(entry.getKey())) {
+                offsets.put(entry.getKey(), entry.getValue().startOffset());
+            }
+        }
+        return offsets;
     }
 
     int size() {

@@ -28,27 +28,18 @@ import org.junit.jupiter.params.provider.MethodSource;
 class OldDirectoriesIT {
 
     /// The folders of archives, named by the commit that wrote them, and their levels of `moldau.version`.
-    private static final Map<String, Integer> RELEASES = new TreeMap<>(Map.of(
-            "0a734be9",
-            0,
-            "56009bb1",
-            1,
-            "1ed55fc0",
-            2,
-            "e1c42f86",
-            3,
-            "268a3c17",
-            4,
-            "62373bb4",
-            4,
-            "level-5",
-            5,
-            "level-6",
-            6,
-            "level-7",
-            7,
-            "level-8",
-            8));
+    private static final Map<String, Integer> RELEASES = new TreeMap<>(Map.ofEntries(
+            Map.entry("0a734be9", 0),
+            Map.entry("56009bb1", 1),
+            Map.entry("1ed55fc0", 2),
+            Map.entry("e1c42f86", 3),
+            Map.entry("268a3c17", 4),
+            Map.entry("62373bb4", 4),
+            Map.entry("level-5", 5),
+            Map.entry("level-6", 6),
+            Map.entry("level-7", 7),
+            Map.entry("level-8", 8),
+            Map.entry("level-9", 9)));
 
     @TempDir
     private Path folder;

@@ -41,7 +41,11 @@ public enum Hazard {
     /// The quorum was recovered, and no operator has finished the recovery.
     RECOVERY_UNFINISHED(false),
     /// This controller's log belongs to a quorum that a recovery has replaced.
-    CONTROLLER_SUPERSEDED(true);
+    CONTROLLER_SUPERSEDED(true),
+    /// Records of a share group stay unfinished because their dead letters cannot be written.
+    DEAD_LETTERS_BLOCKED(false),
+    /// Retention or compaction waits for a work queue, or for the share coordinator that knows of one.
+    RETENTION_HELD(false);
 
     /// A node describes each raised hazard as a read-only broker setting, `moldau.hazard.KIND.N`, so that a client
     /// finds the hazards of all brokers without knowing their admin listeners.

@@ -1,0 +1,223 @@
+package io.moldau.broker.component.share;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.moldau.broker.component.NodeContext;
+import io.moldau.broker.component.share.RemovalPermits.Request;
+import io.moldau.broker.component.share.ShareStarts.Verdict;
+import io.moldau.broker.coordinator.share.ShareCoordinator;
+import io.moldau.broker.coordinator.share.ShareStateTopic;
+import io.moldau.broker.metadata.TopicNames;
+import io.moldau.broker.peer.BrokerLinks;
+import io.moldau.broker.replica.HostedPartition;
+import io.moldau.broker.replica.Partition;
+import io.moldau.broker.replica.PartitionRegistry;
+import io.moldau.common.MoldauVersion;
+import io.moldau.log.PartitionLog;
+import io.moldau.log.RemovalGate;
+import io.moldau.log.dir.LogDirs;
+import io.moldau.metadata.image.ConfigResource;
+import io.moldau.metadata.image.ConfigurationsImage;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.TopicImage;
+import io.moldau.metadata.message.ShareStartsRequest;
+import io.moldau.metadata.message.ShareStartsResponse;
+import io.moldau.metadata.partition.PartitionRegistration;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Makes retention and compaction wait for the unfinished records of work queues. Followers remove records by
+/// themselves, so every replica requests the groups' start offsets. Thread-safe.
+public final class QueueHolds implements RemovalGate {
+    private static final Logger LOG = LoggerFactory.getLogger(QueueHolds.class);
+    private static final int MAX_PARTITIONS = 1_000;
+    private static final long TIMEOUT_MS = 3_000;
+
+    private record Removal(PartitionLog log, Kind kind) {
+        ShareStarts.Target target() {
+            return new ShareStarts.Target(log.topicId(), log.topicPartition().partition());
+        }
+
+        String topic() {
+            return log.topicPartition().topic();
+        }
+    }
+
+    private final NodeContext node;
+    private final LogDirs logs;
+    private final PartitionRegistry partitions;
+    private final ShareStartsService service;
+    private final BrokerLinks links;
+    private final HoldHazards hazards;
+
+    // Guarded by this.
+    private final RemovalPermits<Removal> permits = new RemovalPermits<>();
+    private ConfigurationsImage seenConfigs = ConfigurationsImage.EMPTY;
+    private Set<String> queueGroups = Set.of();
+
+    /// Owned by the maintenance thread.
+    private CompletableFuture<?> round = CompletableFuture.completedFuture(null);
+
+    public QueueHolds(NodeContext node, LogDirs logs, PartitionRegistry partitions, ShareCoordinator coordinator) {
+        this.node = node;
+        this.logs = logs;
+        this.partitions = partitions;
+        this.service = new ShareStartsService(coordinator, node.background());
+        this.links = QueueStatusComponent.links(node, "queue-holds");
+        this.hazards = new HoldHazards(node.hazards());
+    }
+
+    public ShareStartsService service() {
+        return service;
+    }
+
+    @Override
+    public synchronized long permittedEnd(PartitionLog log, Kind kind, long wantedEnd) {
+        boolean waits = wantedEnd != NOTHING && mayHaveQueue(log, node.image());
+        long permitted = permits.want(
+                new Removal(log, kind), waits ? wantedEnd : NOTHING, node.time().nanoseconds());
+        return waits ? permitted : wantedEnd;
+    }
+
+    private boolean mayHaveQueue(PartitionLog log, MetadataImage image) {
+        return image.features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_9)
+                && image.topics().topic(ShareStateTopic.NAME) != null
+                && !TopicNames.isInternal(log.topicPartition().topic())
+                && (log.config().queueHeaders() || !queueGroups(image).isEmpty());
+    }
+
+    @SuppressWarnings("ReferenceEquality") // The image is replaced when a setting changes.
+    private Set<String> queueGroups(MetadataImage image) {
+        if (image.configs() != seenConfigs) {
+            var settings = new DynamicShareGroupSettings(node.resolver(), () -> image);
+            seenConfigs = image.configs();
+            queueGroups = seenConfigs.names().stream()
+                    .filter(it -> it.type() == ConfigResource.Type.GROUP
+                            && !settings.queue(it.name(), false).isPlain())
+                    .map(ConfigResource::name)
+                    .collect(Collectors.toUnmodifiableSet());
+        }
+        return queueGroups;
+    }
+
+    /// Sends the requests that are due, and reports the holds. For the maintenance thread, after retention.
+    public void refresh() {
+        boolean idle = round.isDone();
+        List<Request<Removal>> due;
+        synchronized (this) {
+            long now = node.time().nanoseconds();
+            permits.removeIf(this::isObsolete);
+            report(now);
+            due = idle ? permits.due(MAX_PARTITIONS, now) : List.of();
+        }
+        if (!due.isEmpty()) {
+            round = request(due).whenComplete((_, failure) -> {
+                if (failure != null) {
+                    LOG.warn("Cannot apply the start offsets of share groups; retention will retry", failure);
+                }
+            });
+        }
+    }
+
+    /// Whether the task that wanted it no longer visits the log.
+    private boolean isObsolete(Removal removal) {
+        PartitionLog log = removal.log();
+        if (!(partitions.get(log.topicPartition()) instanceof HostedPartition.Online(Partition partition))
+                || !log.equals(partition.log())) {
+            return true;
+        }
+        return switch (removal.kind()) {
+            case RETENTION -> false;
+            case TIER_RETENTION ->
+                !partition.isLeader() || !partition.settings().tier().enabled();
+            case COMPACTION ->
+                !log.config().compact()
+                        || log.view().activeSegmentBaseOffset()
+                                <= Math.max(log.cleanedUpTo(), log.view().localLogStartOffset());
+        };
+    }
+
+    private void report(long nowNanos) {
+        hazards.update(permits.heldFor(RemovalPermits.GRACE_NANOS, nowNanos).entrySet().stream()
+                .map(it -> new HoldHazards.Hold(it.getKey().topic(), it.getValue()))
+                .toList());
+        // Without the grace period, in which a producer could fill the disk. A tier's records take no local space.
+        var held = permits.heldFor(0, nowNanos);
+        held.entrySet()
+                .removeIf(it -> it.getKey().kind() == Kind.TIER_RETENTION || it.getValue() instanceof Verdict.Unknown);
+        for (var space : logs.spaces()) {
+            space.heldByQueues(held.keySet().stream()
+                    .filter(it -> it.log().space().equals(space))
+                    .map(Removal::topic)
+                    .collect(Collectors.toSet()));
+        }
+    }
+
+    private CompletableFuture<Void> request(List<Request<Removal>> due) {
+        TopicImage topic = node.image().topics().topic(ShareStateTopic.NAME);
+        List<PartitionRegistration> shards =
+                topic == null ? List.of() : List.copyOf(topic.partitions().values());
+        var starts = new ShareStarts(due.stream().map(it -> it.key().target()).toList(), shards.size());
+        ShareStartsRequest request = starts.request();
+        List<CompletableFuture<ShareStartsResponse>> responses = shards.stream()
+                .filter(PartitionRegistration::hasLeader)
+                .map(PartitionRegistration::leader)
+                .distinct()
+                .map(leader -> send(leader, request))
+                .toList();
+        return CompletableFuture.allOf(responses.toArray(CompletableFuture<?>[]::new))
+                .thenRunAsync(
+                        () -> {
+                            responses.forEach(it -> starts.add(it.join()));
+                            apply(due, starts);
+                        },
+                        node.background());
+    }
+
+    /// A failure becomes a response without shards.
+    private CompletableFuture<ShareStartsResponse> send(int leader, ShareStartsRequest request) {
+        var response = leader == node.nodeId()
+                ? service.serve(request)
+                : links.call(
+                                leader,
+                                ShareStartsService.KEY,
+                                MoldauVersion.LEVEL_9,
+                                ByteBuffer.wrap(request.toByteArray()),
+                                TIMEOUT_MS)
+                        .thenApply(QueueHolds::parse);
+        return response.exceptionally(failure -> {
+            LOG.info("Cannot read the start offsets of share groups broker={}: {}", leader, failure.getMessage());
+            return ShareStartsResponse.getDefaultInstance();
+        });
+    }
+
+    private static ShareStartsResponse parse(ByteBuffer body) {
+        try {
+            return ShareStartsResponse.parseFrom(body);
+        } catch (InvalidProtocolBufferException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private synchronized void apply(List<Request<Removal>> requests, ShareStarts starts) {
+        Set<String> groups = queueGroups(node.image());
+        for (var request : requests) {
+            Removal removal = request.key();
+            Verdict verdict = starts.judge(
+                    removal.target(),
+                    request.wantedEnd(),
+                    removal.log().config().queueHeaders(),
+                    groups);
+            permits.apply(request, verdict, node.time().nanoseconds());
+            // Also if it is still held: a raised retention or DeleteRecords may have ended the need.
+            if (removal.kind() == Kind.RETENTION) {
+                logs.maintenance().requestRetention(removal.log());
+            }
+        }
+    }
+}

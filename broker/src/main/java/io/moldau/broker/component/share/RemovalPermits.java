@@ -1,0 +1,99 @@
+package io.moldau.broker.component.share;
+
+import static io.moldau.log.RemovalGate.NOTHING;
+
+import io.moldau.broker.component.share.ShareStarts.Verdict;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// The removals that wait for the share coordinators, and what they have permitted. Pure; guarded by [QueueHolds].
+///
+/// A response permits no more than was wanted before its request. So a group that begins later misses only records
+/// that had expired before it existed.
+///
+/// @param <K> a log and the kind of removal
+final class RemovalPermits<K> {
+    static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /// Longer than a coordinator's failover, or than consumers that keep up need for a closed segment.
+    static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+    record Request<K>(K key, long wantedEnd) {}
+
+    private static final class Permit {
+        private long wantedEnd;
+        private long permittedEnd = NOTHING;
+        private long nextRequestNanos;
+
+        /// The last verdict, unless it permitted all.
+        private @Nullable Verdict hold;
+
+        private long heldSinceNanos;
+    }
+
+    private final Map<K, Permit> permits = new LinkedHashMap<>();
+
+    /// As [io.moldau.log.RemovalGate#permittedEnd].
+    long want(K key, long wantedEnd, long nowNanos) {
+        if (wantedEnd == NOTHING) {
+            permits.remove(key);
+            return NOTHING;
+        }
+        Permit permit = permits.get(key);
+        // After a truncation, the permitted offsets are those of other records.
+        if (permit == null || wantedEnd < permit.wantedEnd) {
+            permit = new Permit();
+            permit.nextRequestNanos = nowNanos;
+            permits.put(key, permit);
+        }
+        permit.wantedEnd = wantedEnd;
+        return permit.permittedEnd;
+    }
+
+    void removeIf(Predicate<K> obsolete) {
+        permits.keySet().removeIf(obsolete);
+    }
+
+    /// Those that have waited longest come first.
+    List<Request<K>> due(int most, long nowNanos) {
+        return permits.entrySet().stream()
+                .filter(it -> it.getValue().permittedEnd < it.getValue().wantedEnd
+                        && it.getValue().nextRequestNanos - nowNanos <= 0)
+                .sorted(Comparator.comparingLong(it -> it.getValue().nextRequestNanos - nowNanos))
+                .limit(most)
+                .map(it -> new Request<>(it.getKey(), it.getValue().wantedEnd))
+                .toList();
+    }
+
+    void apply(Request<K> request, Verdict verdict, long nowNanos) {
+        Permit permit = permits.get(request.key());
+        if (permit == null || permit.wantedEnd < request.wantedEnd()) {
+            return;
+        }
+        if (verdict instanceof Verdict.Known known) {
+            permit.permittedEnd = known.end();
+        }
+        boolean held = permit.permittedEnd < request.wantedEnd();
+        if (permit.hold == null) {
+            permit.heldSinceNanos = nowNanos;
+        }
+        permit.hold = held ? verdict : null;
+        permit.nextRequestNanos = held ? nowNanos + RECHECK_NANOS : nowNanos;
+    }
+
+    /// The removals that have been held for at least so long, with the reason.
+    Map<K, Verdict> heldFor(long nanos, long nowNanos) {
+        var held = new LinkedHashMap<K, Verdict>();
+        permits.forEach((key, permit) -> {
+            if (permit.hold != null && nowNanos - permit.heldSinceNanos >= nanos) {
+                held.put(key, permit.hold);
+            }
+        });
+        return held;
+    }
+}

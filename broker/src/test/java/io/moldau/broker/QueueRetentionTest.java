@@ -1,0 +1,133 @@
+package io.moldau.broker;
+
+import static io.moldau.broker.QueueCluster.HEADERS;
+import static org.apache.kafka.common.config.ConfigResource.Type.BROKER;
+import static org.apache.kafka.common.config.ConfigResource.Type.GROUP;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.broker.replica.Partition;
+import io.moldau.common.TopicPartition;
+import io.moldau.common.hazard.Hazard;
+import io.moldau.common.hazard.Hazards;
+import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Retention and compaction beside work queues whose workers are stopped.
+@RunsIn(Part.CI)
+class QueueRetentionTest {
+    private static final List<Integer> REPLICAS = List.of(1, 2);
+    private static final List<String> JOBS =
+            IntStream.range(0, 7).mapToObj(i -> "job-" + i).toList();
+
+    /// Two jobs fill a segment.
+    private static final int JOB_BYTES = 400_000;
+
+    @Test
+    void everyReplicaKeepsUnfinishedJobsAndNoOthers(@TempDir Path directory) throws Exception {
+        var queues = Map.of(
+                "size", Map.of(HEADERS, "true", "retention.bytes", "1"),
+                "abandoned", Map.of(HEADERS, "true", "retention.bytes", "1"),
+                "emptied", Map.of(HEADERS, "true", "retention.bytes", "1"),
+                "grown", Map.of(HEADERS, "true", "retention.bytes", "1"),
+                "backoff", Map.of("retention.bytes", "1"),
+                "tiered",
+                        Map.of(
+                                HEADERS,
+                                "true",
+                                "retention.bytes",
+                                "1",
+                                "remote.storage.enable",
+                                "true",
+                                "local.retention.bytes",
+                                "1"),
+                "compacted", Map.of(HEADERS, "true", "cleanup.policy", "compact"));
+        try (var it = new QueueCluster(directory, 3)) {
+            it.set(GROUP, "backoff", "moldau.share.retry.backoff.ms", "1000");
+            for (var queue : queues.entrySet()) {
+                it.create(queue.getKey(), REPLICAS, queue.getValue());
+                it.begin(queue.getKey());
+            }
+            it.create("plain", REPLICAS, Map.of("retention.bytes", "1"));
+            it.begin("plain");
+            it.set(GROUP, "grown", "share.auto.offset.reset", "latest");
+            it.admin
+                    .createPartitions(Map.of("grown", NewPartitions.increaseTo(2, List.of(REPLICAS))))
+                    .all()
+                    .get();
+            it.awaitMetadata();
+
+            for (String topic : queues.keySet()) {
+                it.send(topic, indexOf(topic), JOBS, JOB_BYTES, Map.of());
+            }
+            it.send("plain", 0, JOBS, JOB_BYTES, Map.of());
+
+            Await.until("retention beside a plain share group", () -> isReduced(it, "plain"));
+            Await.until("the leader's hazards", () -> held(it, 1).equals(queues.keySet()));
+            Await.until("the follower's, without the tier", () -> held(it, 2).size() == queues.size() - 1);
+            for (int id : REPLICAS) {
+                assertThat(queues.keySet()).noneMatch(topic -> isReduced(partition(it, id, topic)));
+            }
+            assertOnlyHeldTopicsAreRejectedOnALowDisk(it);
+
+            it.admin.deleteShareGroups(List.of("abandoned")).all().get();
+            it.admin
+                    .deleteRecords(Map.of(
+                            new org.apache.kafka.common.TopicPartition("emptied", 0), RecordsToDelete.beforeOffset(-1)))
+                    .all()
+                    .get();
+            for (String topic : List.of("size", "grown", "backoff", "tiered", "compacted")) {
+                it.assertDelivers(topic, JOBS);
+            }
+            for (String topic : queues.keySet()) {
+                Await.until("the removal in " + topic, () -> isReduced(it, topic));
+            }
+            Await.until("no hazard", () -> held(it, 1).isEmpty() && held(it, 2).isEmpty());
+        }
+    }
+
+    private static void assertOnlyHeldTopicsAreRejectedOnALowDisk(QueueCluster it) throws Exception {
+        var space = partition(it, 1, "size").log().space();
+        it.set(BROKER, "", "moldau.storage.short.bytes", Long.toString(1L << 50));
+        Await.until("the rejection", () -> space.refusal("size") != null);
+        assertThat(space.refusal("size")).contains("work queue", "moldau doctor");
+        assertThat(space.refusal("plain")).isNull();
+        assertThat(space.refusal("tiered")).isNull();
+    }
+
+    private static int indexOf(String topic) {
+        return topic.equals("grown") ? 1 : 0;
+    }
+
+    private static Partition partition(QueueCluster it, int id, String topic) {
+        return Objects.requireNonNull(it.nodes.node(id).view().broker())
+                .partitions()
+                .online(new TopicPartition(topic, indexOf(topic)));
+    }
+
+    private static boolean isReduced(QueueCluster it, String topic) {
+        return REPLICAS.stream().allMatch(id -> isReduced(partition(it, id, topic)));
+    }
+
+    private static boolean isReduced(Partition partition) {
+        return partition.logStartOffset() > 1 || partition.log().cleanedUpTo() > 1;
+    }
+
+    private static Set<String> held(QueueCluster it, int id) {
+        return it.nodes.hazards(id).all().stream()
+                .filter(hazard -> hazard.kind() == Hazard.RETENTION_HELD)
+                .map(Hazards.Raised::subject)
+                .collect(Collectors.toSet());
+    }
+}

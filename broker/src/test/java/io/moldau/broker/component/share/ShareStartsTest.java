@@ -1,0 +1,79 @@
+package io.moldau.broker.component.share;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.broker.component.share.ShareStarts.Target;
+import io.moldau.broker.component.share.ShareStarts.Verdict;
+import io.moldau.broker.coordinator.share.SharePartitionKey;
+import io.moldau.common.Uuid;
+import io.moldau.metadata.message.ShareStartsResponse;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class ShareStartsTest {
+    private static final Target TARGET = new Target(new Uuid(7, 7), 3);
+    private static final int SHARDS = 50;
+
+    // Indexes in the request.
+    private static final int OWN = 0;
+    private static final int FIRST = 1;
+
+    private static ShareStarts without(int shard) {
+        var starts = new ShareStarts(List.of(TARGET), SHARDS);
+        var shards =
+                IntStream.range(0, SHARDS).filter(it -> it != shard).boxed().toList();
+        starts.add(ShareStartsResponse.newBuilder().addAllShards(shards).build());
+        return starts;
+    }
+
+    private static ShareStartsResponse start(String group, int index, long offset) {
+        var response = ShareStartsResponse.newBuilder();
+        response.addGroupsBuilder()
+                .setGroupId(group)
+                .addStartsBuilder()
+                .setIndex(index)
+                .setOffset(offset);
+        return response.build();
+    }
+
+    private static Verdict known(long end, String... groups) {
+        return new Verdict.Known(end, new TreeSet<>(List.of(groups)));
+    }
+
+    @Test
+    void theSlowestWorkQueueDecides() {
+        var starts = without(-1);
+        starts.add(start("plain", OWN, 1));
+        starts.add(start("slow", OWN, 5));
+        starts.add(start("slow", OWN, 8));
+        starts.add(start("done", OWN, 10));
+        starts.add(start("done", FIRST, 0));
+
+        assertThat(starts.judge(TARGET, 10, false, Set.of("slow", "done"))).isEqualTo(known(5, "slow"));
+        assertThat(starts.judge(TARGET, 10, true, Set.of())).isEqualTo(known(1, "plain", "slow"));
+        assertThat(starts.judge(TARGET, 9, false, Set.of("done"))).isEqualTo(known(9));
+    }
+
+    @Test
+    void aGroupHoldsAPartitionThatItHasNotSeenYet() {
+        var starts = without(-1);
+        starts.add(start("stopped", FIRST, 100));
+
+        assertThat(starts.judge(TARGET, 10, true, Set.of())).isEqualTo(known(0, "stopped"));
+    }
+
+    @Test
+    void aMissingShardHoldsOnlyWhereItCouldHaveAWorkQueue() {
+        var ofGroup = IntStream.of(0, TARGET.partition())
+                .mapToObj(it -> new SharePartitionKey("g", TARGET.topicId(), it).statePartition(SHARDS))
+                .toList();
+        for (int shard = 0; shard < SHARDS; shard++) {
+            assertThat(without(shard).judge(TARGET, 10, true, Set.of())).isEqualTo(new Verdict.Unknown());
+            assertThat(without(shard).judge(TARGET, 10, false, Set.of("g")))
+                    .isEqualTo(ofGroup.contains(shard) ? new Verdict.Unknown() : known(10));
+        }
+    }
+}
