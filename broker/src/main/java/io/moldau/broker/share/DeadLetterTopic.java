@@ -2,13 +2,15 @@ package io.moldau.broker.share;
 
 import io.moldau.broker.peer.PartitionClient;
 import io.moldau.broker.replica.FetchIsolation;
+import io.moldau.broker.replica.FileReads;
+import io.moldau.broker.replica.MemorySource;
 import io.moldau.broker.replica.Partition;
-import io.moldau.broker.replica.PartitionRead;
 import io.moldau.common.ApiError;
 import io.moldau.common.ApiException;
 import io.moldau.common.TopicPartition;
+import io.moldau.common.hazard.Hazards;
 import io.moldau.common.time.Time;
-import io.moldau.common.time.Timer;
+import io.moldau.log.scrub.Damage;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
@@ -22,14 +24,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Dead letters in the topic that a group names (KIP-1191), produced to its leaders as any client would. A letter that
-/// cannot be written after five tries is given up, and the log says so.
-///
-/// Any thread; all work is done on background threads.
+/// Dead letters in the topic that a group names (KIP-1191), produced to its leaders as any client would. Any thread.
 public final class DeadLetterTopic implements DeadLetters {
 
     /// @param creator makes a topic of that name, for letters, until a deadline on the monotonic clock
@@ -41,7 +39,8 @@ public final class DeadLetterTopic implements DeadLetters {
             BiFunction<String, Long, CompletableFuture<ApiError>> creator,
             ShareCounters counters,
             Time time,
-            Timer timer,
+            MemorySource buffers,
+            Hazards hazards,
             Executor background) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterTopic.class);
@@ -49,21 +48,12 @@ public final class DeadLetterTopic implements DeadLetters {
     /// For a write, and for the creation of a topic.
     public static final int TIMEOUT_MS = 5_000;
 
-    private static final int TRIES = 5;
-    private static final long FIRST_PAUSE_MS = 1_000;
-
-    /// So much of a log is read at a time for the sake of letters.
-    private static final int READ_BYTES = 1 << 20;
-
-    /// How often, and how many times, a letter looks whether its record has come from tiered storage.
-    private static final long DOWNLOAD_PAUSE_MS = 100;
-
-    private static final int DOWNLOAD_LOOKS = 600;
-
     private final Services services;
+    private final DeadLetterHazards hazards;
 
     public DeadLetterTopic(Services services) {
         this.services = services;
+        this.hazards = new DeadLetterHazards(services.hazards());
     }
 
     @Override
@@ -72,10 +62,33 @@ public final class DeadLetterTopic implements DeadLetters {
     }
 
     @Override
-    public CompletableFuture<Void> write(String groupId, Partition from, List<DeadRecords> records) {
-        var mail = new Mail(groupId, from, records);
-        services.background().execute(mail::step);
-        return mail.done;
+    public DeadLetterHazards hazards() {
+        return hazards;
+    }
+
+    @Override
+    public CompletableFuture<Attempt> write(String groupId, Partition from, List<DeadRecords> records) {
+        String topic = services.settings().topic(groupId);
+        if (topic.isEmpty()) {
+            return discard(groupId, from, records);
+        }
+        boolean exists = services.image().get().topics().topic(topic) != null;
+        String unfit = unfit(topic, exists, services.settings());
+        if (!unfit.isEmpty()) {
+            return CompletableFuture.completedFuture(unusable(topic, unfit));
+        }
+        if (exists) {
+            return send(groupId, from, records, topic);
+        }
+        long deadline = services.time().nanoseconds() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
+        return services.creator()
+                .apply(topic, deadline)
+                .thenComposeAsync(
+                        error -> error.isFailure()
+                                ? CompletableFuture.completedFuture(
+                                        unusable(topic, "its creation failed with " + describe(error) + "; create it"))
+                                : send(groupId, from, records, topic),
+                        services.background());
     }
 
     /// Why a topic must not have a group's letters; empty if it may.
@@ -88,173 +101,118 @@ public final class DeadLetterTopic implements DeadLetters {
                     + "' (errors.deadletterqueue.topic.name.prefix)";
         }
         if (exists && !settings.accepts(topic)) {
-            return "it does not accept them: set errors.deadletterqueue.group.enable=true for the topic";
+            return "it does not accept dead letters; set errors.deadletterqueue.group.enable=true for the topic";
         }
         return exists || settings.createsTopics()
                 ? ""
                 : "it does not exist; create it, or set errors.deadletterqueue.auto.create.topics.enable=true";
     }
 
-    /// The letters for one change, written one batch after the other. One thread at a time.
-    private final class Mail {
+    private static Attempt unusable(String topic, String reason) {
+        return new Failed("topic '" + topic + "' cannot be used, as " + reason, false);
+    }
 
-        private final String groupId;
-        private final Partition from;
-        private final CompletableFuture<Void> done = new CompletableFuture<>();
-        private List<DeadRecords> left;
-        private int tries;
-        private int looks;
+    private static String describe(ApiError error) {
+        return error.error() + (error.message() == null ? "" : " (" + error.message() + ")");
+    }
 
-        Mail(String groupId, Partition from, List<DeadRecords> records) {
-            this.groupId = groupId;
-            this.from = from;
-            this.left = records;
+    private CompletableFuture<Attempt> discard(String groupId, Partition from, List<DeadRecords> records) {
+        long count =
+                records.stream().mapToLong(it -> it.last() - it.first() + 1).sum();
+        LOG.warn(
+                "Records are archived without dead letters because errors.deadletterqueue.topic.name was removed"
+                        + " group={} partition={} firstOffset={} records={}",
+                groupId,
+                from.topicPartition(),
+                records.getFirst().first(),
+                count);
+        services.counters().lettersLost(count);
+        return CompletableFuture.completedFuture(new Done(records.getLast().last()));
+    }
+
+    private CompletableFuture<Attempt> send(String groupId, Partition from, List<DeadRecords> records, String topic) {
+        TopicPartition source = from.topicPartition();
+        TopicImage image = services.image().get().topics().topic(topic);
+        int partition =
+                image == null ? 0 : source.partition() % image.partitions().size();
+        PartitionRegistration registration = image == null ? null : image.partition(partition);
+        if (registration == null || !registration.hasLeader()) {
+            return CompletableFuture.completedFuture(
+                    unusable(topic, "its partition " + partition + " has no leader; bring its replicas online"));
         }
-
-        /// On a background thread.
-        void step() {
-            try {
-                if (left.isEmpty()) {
-                    done.complete(null);
-                    return;
-                }
-                String topic = services.settings().topic(groupId);
-                TopicImage image = services.image().get().topics().topic(topic);
-                String unfit = topic.isEmpty()
-                        ? "the group no longer has a dead-letter topic (errors.deadletterqueue.topic.name)"
-                        : unfit(topic, image != null, services.settings());
-                if (!unfit.isEmpty()) {
-                    giveUp(topic, unfit);
-                } else if (image == null) {
-                    create(topic);
-                } else {
-                    send(topic, image);
-                }
-            } catch (RuntimeException e) {
-                LOG.error(
-                        "Writing to the dead-letter topic failed group={} partition={}",
-                        groupId,
-                        from.topicPartition(),
-                        e);
-                loseRest();
-            }
-        }
-
-        private void create(String topic) {
-            long deadline = services.time().nanoseconds() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
-            services.creator().apply(topic, deadline).thenAccept(error -> {
-                if (error.isFailure()) {
-                    tryAgain(topic, "it cannot be created: " + error);
-                } else {
-                    services.background().execute(this::step);
-                }
-            });
-        }
-
-        private void send(String topic, TopicImage image) {
-            int partition =
-                    from.topicPartition().partition() % image.partitions().size();
-            PartitionRegistration registration = image.partition(partition);
-            if (registration == null || !registration.hasLeader()) {
-                tryAgain(topic, "partition " + partition + " has no leader");
-                return;
-            }
-            Originals originals = services.settings().copiesRecords(groupId)
-                    ? originals(topic, left.getFirst().first(), left.getLast().last())
+        int maxBytes = services.settings().maxMessageBytes(topic);
+        Originals originals;
+        try {
+            originals = services.settings().copiesRecords(groupId)
+                    ? originals(from, records, maxBytes)
                     : new Originals(Map.of(), Long.MAX_VALUE);
-            if (originals == null) {
-                stepAfter(DOWNLOAD_PAUSE_MS);
-                return;
-            }
-            DeadLetterBatch batch = DeadLetterBatch.of(
-                    new DeadLetterBatch.Origin(
-                            groupId,
-                            from.topicPartition().topic(),
-                            from.topicPartition().partition()),
-                    DeadRecords.between(left, 0, originals.upTo()),
-                    originals.records(),
-                    services.settings().maxMessageBytes(topic),
-                    services.time().milliseconds());
-            var _ = services.client()
-                    .produce(new TopicPartition(topic, partition), batch.bytes())
-                    .thenAccept(result -> answered(topic, batch, result));
+        } catch (IOException | MalformedMessageException | ApiException e) {
+            return CompletableFuture.completedFuture(
+                    unreadable(from, records.getFirst().first(), e));
         }
+        DeadLetterBatch batch = DeadLetterBatch.of(
+                new DeadLetterBatch.Origin(groupId, source.topic(), source.partition()),
+                DeadRecords.between(records, 0, originals.upTo()),
+                originals.records(),
+                maxBytes,
+                services.time().milliseconds());
+        return services.client()
+                .produce(new TopicPartition(topic, partition), batch.bytes())
+                .thenApply(result -> {
+                    if (result.isFailure()) {
+                        return unusable(
+                                topic, "a write failed with " + describe(result) + "; check its replicas and settings");
+                    }
+                    services.counters().lettersWritten(batch.count());
+                    return new Done(batch.lastOffset());
+                });
+    }
 
-        private void answered(String topic, DeadLetterBatch batch, ApiError result) {
-            if (result.isFailure()) {
-                tryAgain(topic, result.error() + " " + result.message());
-                return;
-            }
-            tries = 0;
-            services.counters().lettersWritten(batch.count());
-            left = DeadRecords.between(left, batch.lastOffset() + 1, Long.MAX_VALUE);
-            services.background().execute(this::step);
+    private static Attempt unreadable(Partition from, long offset, Exception failure) {
+        boolean remote = from.tier().isRemote(offset);
+        return new Failed(
+                "offset " + offset + " of " + from.topicPartition() + " cannot be read (" + failure.getMessage()
+                        + "); check "
+                        + (remote ? "tiered storage" : "this broker's log")
+                        + ", or set the group's errors.deadletterqueue.copy.record.enable=false",
+                remote);
+    }
+
+    /// As far as one read gives them, without those that no later attempt could copy either.
+    ///
+    /// @throws IOException if the first one cannot be read now
+    private Originals originals(Partition from, List<DeadRecords> records, int maxBytes) throws IOException {
+        long first = records.getFirst().first();
+        long logStart = from.logStartOffset();
+        if (first < logStart) {
+            return new Originals(Map.of(), logStart - 1);
         }
-
-        private void tryAgain(String topic, String reason) {
-            if (++tries >= TRIES) {
-                giveUp(topic, reason);
-                return;
-            }
-            stepAfter(FIRST_PAUSE_MS << (tries - 1));
+        Damage lost = LostRecords.at(from, first);
+        if (lost != null) {
+            return new Originals(Map.of(), lost.toOffset() - 1);
         }
-
-        private void stepAfter(long pauseMs) {
-            services.timer()
-                    .schedule(
-                            services.time().nanoseconds() + TimeUnit.MILLISECONDS.toNanos(pauseMs),
-                            () -> services.background().execute(this::step));
-        }
-
-        private void giveUp(String topic, String reason) {
+        var found =
+                new DeadOriginals(records, maxBytes, from.log().recordMemory().decompression());
+        var reader =
+                new ShareReader(from, new FileReads(services.buffers()), FetchIsolation.HIGH_WATERMARK, true, true);
+        FetchedRecords read = switch (reader.read(first, ShareReader.READ_BYTES, true)) {
+            case ShareReader.Loaded loaded -> loaded.records();
+            case ShareReader.Failed failed ->
+                throw new IOException(failed.error().toString());
+            case ShareReader.NoRecords _ -> throw new IOException("the read returned no records");
+        };
+        try {
+            read.forEach(found);
+        } catch (MalformedMessageException e) {
+            // Its checksum is right, so no repair would change it.
             LOG.warn(
-                    "Records are archived without being written to the dead-letter topic group={}"
-                            + " partition={} firstOffset={} topic={}: {}",
-                    groupId,
+                    "Writing to the dead-letter topic without the original records partition={}: {}",
                     from.topicPartition(),
-                    left.getFirst().first(),
-                    topic,
-                    reason);
-            loseRest();
+                    e.getMessage());
+        } finally {
+            read.release();
         }
-
-        private void loseRest() {
-            left.forEach(it -> services.counters().lettersLost(it.last() - it.first() + 1));
-            done.complete(null);
-        }
-
-        /// As far as one read gives them. One that is not in the log any more gets its letter without it.
-        ///
-        /// @return null while they are downloaded from tiered storage
-        private @Nullable Originals originals(String topic, long first, long last) {
-            PartitionRead read = from.read(first, READ_BYTES, true, FetchIsolation.HIGH_WATERMARK, -1, -1, true);
-            if (read instanceof PartitionRead.Data some && some.records().sizeInBytes() > 0) {
-                looks = 0;
-            } else if (from.isLeader() && from.tier().isRemote(first)) {
-                if (++looks < DOWNLOAD_LOOKS) {
-                    return null;
-                }
-                LOG.warn(
-                        "Writing to the dead-letter topic without the original records partition={}: tiered storage does not return offset {}",
-                        from.topicPartition(),
-                        first);
-            }
-            var found = new DeadOriginals(
-                    left,
-                    services.settings().maxMessageBytes(topic),
-                    from.log().recordMemory().decompression());
-            if (read instanceof PartitionRead.Data data) {
-                try {
-                    found.collect(data.records());
-                } catch (IOException | MalformedMessageException | ApiException e) {
-                    LOG.warn(
-                            "Writing to the dead-letter topic without the original records partition={}: {}",
-                            from.topicPartition(),
-                            e.getMessage());
-                }
-            }
-            return new Originals(found.records(), Math.clamp(found.upTo(), first, last));
-        }
+        return new Originals(found.records(), Math.max(found.upTo(), first));
     }
 
     /// @param records by offset

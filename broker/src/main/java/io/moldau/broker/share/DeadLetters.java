@@ -7,23 +7,22 @@ import java.util.concurrent.CompletableFuture;
 /// Where groups keep what they could not process. Any thread.
 public interface DeadLetters {
 
-    /// Nobody keeps anything.
-    DeadLetters NONE = new DeadLetters() {
-        @Override
-        public boolean isWanted(String groupId) {
-            return false;
-        }
+    /// The outcome of one attempt to write dead letters.
+    sealed interface Attempt {}
 
-        @Override
-        public CompletableFuture<Void> write(String groupId, Partition from, List<DeadRecords> records) {
-            return CompletableFuture.completedFuture(null);
-        }
-    };
+    /// The records up to this offset may be archived.
+    record Done(long lastOffset) implements Attempt {}
+
+    /// @param reason the cause and its remedy, for an operator
+    /// @param downloading whether the original records may be on their way from tiered storage
+    record Failed(String reason, boolean downloading) implements Attempt {}
 
     boolean isWanted(String groupId);
 
-    /// Writes a letter for each record, one at least: after a crash there may be more.
+    /// Makes one attempt for the first records, with a deadline. May wait for the disk.
     ///
-    /// @return done when they are written, or cannot be; never fails
-    CompletableFuture<Void> write(String groupId, Partition from, List<DeadRecords> records);
+    /// @param records in the order of offsets; not empty
+    CompletableFuture<Attempt> write(String groupId, Partition from, List<DeadRecords> records);
+
+    DeadLetterHazards hazards();
 }

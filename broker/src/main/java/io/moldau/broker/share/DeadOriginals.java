@@ -1,30 +1,22 @@
 package io.moldau.broker.share;
 
-import io.moldau.broker.replica.RecordParts;
 import io.moldau.log.BatchReader;
-import io.moldau.log.LogSlice;
 import io.moldau.log.MemoryGate;
-import io.moldau.wire.protocol.BufferRecords;
-import io.moldau.wire.protocol.FileRecords;
-import io.moldau.wire.protocol.RecordBytes;
 import io.moldau.wire.record.BatchPayload;
 import io.moldau.wire.record.Compression;
 import io.moldau.wire.record.DecompressionLimits;
 import io.moldau.wire.record.Record;
 import io.moldau.wire.record.RecordBatch;
-import io.moldau.wire.record.RecordBatches;
 import io.moldau.wire.record.RecordCursor;
 import io.moldau.wire.record.RecordScan;
 import io.moldau.wire.record.RewrittenBatch;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /// Collects the records that dead letters are to carry, out of one read of their partition. It keeps no more than one
 /// batch of letters can hold, however large the stored batches are. Used once, by a thread that may wait.
-final class DeadOriginals {
+final class DeadOriginals implements FetchedRecords.Visitor {
     /// About what a record costs as objects, and what the headers of its letter take at least.
     private static final int RECORD_OVERHEAD = 200;
 
@@ -61,58 +53,10 @@ final class DeadOriginals {
         return upTo;
     }
 
-    /// Takes over the reference.
-    ///
-    /// @throws MalformedMessageException if a batch cannot be read; [#upTo] is its last offset then
-    void collect(RecordBytes records) throws IOException {
-        try {
-            walk(records);
-        } catch (UncheckedIOException e) {
-            throw e.getCause();
-        } finally {
-            release(records);
-        }
-    }
-
-    private static void release(RecordBytes records) {
-        switch (records) {
-            case RecordParts several -> several.parts().forEach(DeadOriginals::release);
-            case BufferRecords inMemory -> inMemory.release();
-            case FileRecords inFile -> inFile.release();
-            default -> {}
-        }
-    }
-
-    private void walk(RecordBytes records) throws IOException {
-        switch (records) {
-            case RecordParts several -> {
-                for (RecordBytes part : several.parts()) {
-                    walk(part);
-                }
-            }
-            case BufferRecords inMemory -> {
-                var batches = new RecordBatches(inMemory.buffer());
-                while (wantsMore() && FetchedRecords.isWhole(batches)) {
-                    collect(batches.batch(), batches.batch().payload());
-                }
-            }
-            case LogSlice slice -> {
-                int at = 0;
-                while (wantsMore() && slice.sizeInBytes() - at >= RecordBatch.HEADER_SIZE) {
-                    RecordBatch header = slice.headerAt(at);
-                    int size = header.sizeInBytes();
-                    if (size < RecordBatch.HEADER_SIZE || size > slice.sizeInBytes() - at) {
-                        return;
-                    }
-                    collect(header, slice.payloadAt(at, size));
-                    at += size;
-                }
-            }
-            default -> throw new IllegalArgumentException("cannot read records of " + records.getClass());
-        }
-    }
-
-    private boolean wantsMore() {
+    /// @throws MalformedMessageException if the batch cannot be read; [#upTo] is its last offset then
+    @Override
+    public boolean visit(RecordBatch batch, BatchPayload payload, boolean hidden) {
+        collect(batch, payload);
         return !full && upTo < dead.getLast().last();
     }
 

@@ -7,10 +7,8 @@ import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -37,7 +35,7 @@ final class InFlightRecords implements RecordLedger {
     record AcknowledgeTerms(boolean mayRenew, int deliveryLimit, long lockNanos, boolean letters) {}
 
     /// @param letters whether somebody keeps what the group gives up: then that is done with only after
-    /// [#lettersWritten]
+    /// [#archive]
     record UnlockTerms(int deliveryLimit, boolean letters) {}
 
     /// Offsets whose state is news for the share coordinator, both ends included.
@@ -48,7 +46,7 @@ final class InFlightRecords implements RecordLedger {
 
         /// @param change for [#complete]
         /// @param spans empty if nothing has to be written down
-        /// @param dead what the group gives up by it
+        /// @param dead these wait for their dead letters and [#archive], whether or not the change is stored
         record Accepted(long change, List<Span> spans, List<DeadRecords> dead) implements Verdict {}
 
         /// Nothing has changed.
@@ -58,7 +56,7 @@ final class InFlightRecords implements RecordLedger {
     /// What became of records whose locks have ended.
     ///
     /// @param spans what changed at once
-    /// @param dead what changes after its letters; null if nothing does
+    /// @param dead the change for records that had their last delivery; null if there is none
     record Unlocked(List<Span> spans, Verdict.@Nullable Accepted dead) {
         long count() {
             return count(spans) + (dead == null ? 0 : count(dead.spans()));
@@ -83,6 +81,9 @@ final class InFlightRecords implements RecordLedger {
             Errors.INVALID_RECORD_STATE,
             "the group does not let members renew their locks (share.renew.acknowledge.enable)");
 
+    /// Keeps records in flight, beyond the reach of acknowledgements and lock timeouts.
+    private static final Change AWAITS_DEAD_LETTER = new Change(-1, RecordState.ACQUIRED);
+
     /// By first offset; together they cover everything from start to end.
     private final TreeMap<Long, RecordRun> runs = new TreeMap<>();
 
@@ -96,9 +97,6 @@ final class InFlightRecords implements RecordLedger {
     private long availableFrom;
 
     private long lastChange;
-
-    /// Changes whose letters are not written yet; nobody is to know of them before.
-    private final Set<Long> held = new HashSet<>();
 
     private long exhausted;
 
@@ -359,8 +357,8 @@ final class InFlightRecords implements RecordLedger {
                 } else {
                     update(at, it.lastLike(at), run -> {
                         RecordState next = after(type, run, terms);
-                        if (next == RecordState.ARCHIVED && type != Acknowledgement.GAP) {
-                            dead.add(died(run, type == Acknowledgement.REJECT));
+                        if (next == RecordState.ARCHIVED && type != Acknowledgement.GAP && terms.letters()) {
+                            return awaitDeadLetter(run, type == Acknowledgement.REJECT, dead);
                         }
                         return run.with(run.lock(), new Change(id, next));
                     });
@@ -368,20 +366,32 @@ final class InFlightRecords implements RecordLedger {
                 }
             }
         }
-        if (terms.letters() && !dead.isEmpty()) {
-            held.add(id);
-        }
         return new Verdict.Accepted(id, spans, dead);
     }
 
-    private static DeadRecords died(RecordRun run, boolean rejected) {
-        return new DeadRecords(run.first(), run.last(), run.deliveryCount(), rejected);
+    private static RecordRun awaitDeadLetter(RecordRun run, boolean rejected, List<DeadRecords> dead) {
+        int count = RejectionMark.clear(run.deliveryCount());
+        dead.add(new DeadRecords(run.first(), run.last(), count, rejected));
+        return new RecordRun(
+                run.first(),
+                run.last(),
+                RecordState.ACQUIRED,
+                rejected ? RejectionMark.set(count) : count,
+                null,
+                AWAITS_DEAD_LETTER);
     }
 
-    /// The change can be written down now.
+    /// Finishes records that have their dead letters. A failed write does not undo that, or each would bring another
+    /// dead letter.
+    ///
+    /// @param dead in the order of offsets
     @Override
-    public void lettersWritten(Verdict.Accepted accepted) {
-        held.remove(accepted.change());
+    public Verdict.Accepted archive(List<DeadRecords> dead) {
+        List<Span> spans =
+                dead.stream().map(it -> new Span(it.first(), it.last())).toList();
+        spans.forEach(it -> update(it.first(), it.last(), run -> run.to(RecordState.ARCHIVED)));
+        moveStart();
+        return new Verdict.Accepted(++lastChange, spans, List.of());
     }
 
     private Verdict.@Nullable Refused check(String memberId, Acknowledgement it, AcknowledgeTerms terms) {
@@ -474,19 +484,16 @@ final class InFlightRecords implements RecordLedger {
             if (lock == null || run.change() != null || !which.test(lock)) {
                 continue;
             }
-            RecordState next = unlocked(run, terms.deliveryLimit());
-            boolean waits = next == RecordState.ARCHIVED && terms.letters();
-            update(run.first(), run.last(), it -> waits ? it.with(lock, new Change(id, next)) : it.to(next));
+            boolean rejected = RejectionMark.isSet(run.deliveryCount());
+            RecordState next = rejected ? RecordState.ARCHIVED : unlocked(run, terms.deliveryLimit());
+            boolean waits = rejected || (next == RecordState.ARCHIVED && terms.letters());
+            update(run.first(), run.last(), it -> waits ? awaitDeadLetter(it, rejected, dead) : it.to(next));
             (waits ? waiting : spans).add(new Span(run.first(), run.last()));
-            if (waits) {
-                dead.add(died(run, false));
-            }
         }
         moveStart();
         if (dead.isEmpty()) {
             return new Unlocked(spans, null);
         }
-        held.add(id);
         return new Unlocked(spans, new Verdict.Accepted(id, waiting, dead));
     }
 
@@ -507,6 +514,11 @@ final class InFlightRecords implements RecordLedger {
     @Override
     public void advanceTo(long logStart, long nowNanos) {
         if (logStart <= start) {
+            return;
+        }
+        if (runs.headMap(logStart).values().stream().anyMatch(run -> AWAITS_DEAD_LETTER.equals(run.change()))) {
+            // A deleted record still gets its dead letter, and counts against the limit until then.
+            passOver(start, logStart - 1);
             return;
         }
         splitAt(logStart);
@@ -554,7 +566,7 @@ final class InFlightRecords implements RecordLedger {
     /// What it is when everything succeeds that may be written down.
     private RecordState stateToWrite(RecordRun run) {
         Change change = run.change();
-        return change == null || held.contains(change.id()) ? run.state() : change.to();
+        return change == null ? run.state() : change.to();
     }
 
     // --- runs ---

@@ -24,32 +24,46 @@ final class QueueChanges {
         void add(QueuedRecord record, RecordState next) {
             record.next = next;
             records.add(record);
+            include(record);
+        }
+
+        private void include(QueuedRecord record) {
             long first = !spans.isEmpty() && spans.getLast().last() + 1 == record.offset()
                     ? spans.removeLast().first()
                     : record.offset();
             spans.add(new Span(first, record.offset()));
         }
 
+        /// @param letter whether the record stays unfinished until a later change, after its dead letter
         void giveUp(QueuedRecord record, DeadRecords.Cause cause, boolean letter) {
+            if (letter) {
+                awaitDeadLetter(record, cause);
+                return;
+            }
             add(record, RecordState.ARCHIVED);
             if (cause == DeadRecords.Cause.EXPIRED) {
                 expired++;
             } else {
                 dead++;
             }
-            if (letter) {
-                DeadRecords last = letters.isEmpty() ? null : letters.getLast();
-                boolean continues = last != null
-                        && last.last() + 1 == record.offset()
-                        && last.deliveryCount() == record.deliveries
-                        && last.cause() == cause;
-                long first = continues ? letters.removeLast().first() : record.offset();
-                letters.add(new DeadRecords(first, record.offset(), record.deliveries, cause));
-            }
+        }
+
+        private void awaitDeadLetter(QueuedRecord record, DeadRecords.Cause cause) {
+            int deliveries = RejectionMark.clear(record.deliveries);
+            record.deliveries = cause == DeadRecords.Cause.REJECTED ? RejectionMark.set(deliveries) : deliveries;
+            record.next = RecordState.ARCHIVED;
+            include(record);
+            DeadRecords last = letters.isEmpty() ? null : letters.getLast();
+            boolean continues = last != null
+                    && last.last() + 1 == record.offset()
+                    && last.deliveryCount() == deliveries
+                    && last.cause() == cause;
+            long first = continues ? letters.removeLast().first() : record.offset();
+            letters.add(new DeadRecords(first, record.offset(), deliveries, cause));
         }
 
         boolean isEmpty() {
-            return records.isEmpty();
+            return spans.isEmpty();
         }
     }
 
@@ -71,16 +85,12 @@ final class QueueChanges {
         lastId++;
         if (!change.isEmpty()) {
             pending.put(lastId, change);
-            if (change.letters.isEmpty()) {
-                mayBeStored(lastId);
-            }
+            count(change);
         }
         return new Verdict.Accepted(lastId, change.spans, change.letters);
     }
 
-    /// Once for each change, after its dead letters.
-    void mayBeStored(long id) {
-        Change change = Objects.requireNonNull(pending.get(id));
+    private void count(Change change) {
         for (QueuedRecord record : change.records) {
             if (!record.finishing && record.next != null && record.next.isFinal()) {
                 record.finishing = true;

@@ -12,7 +12,8 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Ends the records of a work queue that have expired or reached the delivery limit. Pure; owned by [QueueRecords].
+/// Ends the records of a work queue that have expired, reached the delivery limit, or were loaded as rejected. Pure;
+/// owned by [QueueRecords].
 final class QueueEndings {
 
     private static final long SWEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -70,6 +71,8 @@ final class QueueEndings {
         for (QueuedRecord record : ending) {
             if (record.finishing) {
                 change.add(record, Objects.requireNonNull(record.next));
+            } else if (RejectionMark.isSet(record.deliveries)) {
+                change.giveUp(record, Cause.REJECTED, true);
             } else if (record.deliveries >= terms.deliveryLimit() && record.facts.expiresMs() > now.ms()) {
                 exhaust(record, change, terms.letters());
             } else {

@@ -6,6 +6,7 @@ import io.moldau.common.TopicPartition;
 /// The records of one partition by their state in a share group.
 ///
 /// @param ready could be delivered now. What the leader has not read yet counts as ready
+/// @param inFlight are locked by a member, or wait for their dead letters
 /// @param blocked wait for an earlier record with their key
 /// @param dead were rejected or reached the delivery limit since the group began; a plain group does not count them
 /// @param oldestAgeMs of the oldest unfinished record, from its due time if it has one; 0 if there is none, and -1 for
@@ -37,6 +38,7 @@ public record QueueFigures(
         long due = delays == null ? 0 : delays.countDue(nowMs);
         long delayed = delays == null ? 0 : delays.size() - due;
         long ready = due + intake.unread(readableEnd);
+        long inFlight = window.locked().size();
         long retrying = 0;
         long blocked = 0;
         long oldestMs = Math.min(nowMs, delays == null ? nowMs : delays.firstDueMs());
@@ -45,6 +47,8 @@ public record QueueFigures(
             oldestMs = sinceMs < 0 ? oldestMs : Math.min(oldestMs, sinceMs);
             if (record.stage == Stage.BLOCKED) {
                 blocked++;
+            } else if (record.stage == Stage.ENDING && !record.finishing) {
+                inFlight++;
             } else if (record.facts.dueMs() > nowMs && record.stage != Stage.LOCKED) {
                 delayed++;
             } else if (record.stage == Stage.HELD && record.deliveries > 0) {
@@ -58,7 +62,7 @@ public record QueueFigures(
                 partition,
                 ready,
                 delayed,
-                window.locked().size(),
+                inFlight,
                 retrying,
                 blocked,
                 changes.dead(),

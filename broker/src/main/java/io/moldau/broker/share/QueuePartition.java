@@ -314,7 +314,7 @@ public final class QueuePartition {
             ready = records.hasReady(Integer.MAX_VALUE);
         }
         if (ended != null) {
-            var _ = owner.carryOut(ended, true);
+            var _ = owner.carryOut(ended);
         }
         if (saves) {
             owner.save();

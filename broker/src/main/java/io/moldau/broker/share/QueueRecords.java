@@ -87,7 +87,10 @@ final class QueueRecords implements RecordLedger {
 
     private void enter(QueuedRecord record, long nowNanos) {
         endings.watch(record);
-        if (window.add(record)) {
+        boolean firstOfKey = window.add(record);
+        if (RejectionMark.isSet(record.deliveries)) {
+            endings.end(record);
+        } else if (firstOfKey) {
             offer(record, nowNanos);
         }
     }
@@ -278,8 +281,12 @@ final class QueueRecords implements RecordLedger {
     }
 
     @Override
-    public void lettersWritten(Verdict.Accepted accepted) {
-        changes.mayBeStored(accepted.change());
+    public Verdict.Accepted archive(List<DeadRecords> dead) {
+        var change = new Change();
+        for (DeadRecords range : dead) {
+            window.between(range.first(), range.last()).forEach(it -> change.giveUp(it, range.cause(), false));
+        }
+        return changes.begin(change);
     }
 
     @Override

@@ -22,7 +22,7 @@ sealed interface RecordLedger permits InFlightRecords, QueueRecords {
 
     Verdict acknowledge(String memberId, List<Acknowledgement> all, AcknowledgeTerms terms, long nowNanos);
 
-    void lettersWritten(Verdict.Accepted accepted);
+    Verdict.Accepted archive(List<DeadRecords> dead);
 
     void complete(Verdict.Accepted accepted, boolean written, long nowNanos);
 

@@ -18,7 +18,6 @@ import io.moldau.common.time.Timer;
 import io.moldau.common.time.TimerTask;
 import io.moldau.log.BatchReader;
 import io.moldau.log.scrub.Damage;
-import io.moldau.log.scrub.LostBatch;
 import io.moldau.log.storage.StorageException;
 import io.moldau.wire.protocol.MalformedMessageException;
 import io.moldau.wire.record.DecompressionLimitException;
@@ -108,6 +107,7 @@ public final class SharePartition implements PartitionWatcher {
     private final int leaderEpoch;
     private final Services services;
     private final StoredState stored;
+    private final DeadLetterBacklog deadLetters;
     private final QueueStandbys standbys;
     private final Consumer<SharePartition> whenOver;
 
@@ -127,15 +127,17 @@ public final class SharePartition implements PartitionWatcher {
     /// It ends as soon as all is stored, and is then loaded again.
     private boolean stopping;
 
-    /// Offsets can be reset while a group has no members, so a work queue that stayed loaded checks that first.
+    /// Offsets can be reset while a group has no members, so a partition that stayed loaded checks that first.
     private boolean validating;
+
+    private int loadedStateEpoch;
 
     private @Nullable TimerTask lingering;
     private @Nullable Answer failure;
     private int users;
     private volatile boolean over;
 
-    /// Changes that are decided and not yet among the [#unwritten]: they may wait for their letters.
+    /// Changes that are decided and not yet among the [#unwritten].
     private int changesUnderWay;
 
     /// In a row. After one, the next write tells everything.
@@ -166,6 +168,16 @@ public final class SharePartition implements PartitionWatcher {
         this.stored = new StoredState(services.state(), key, leaderEpoch);
         this.standbys = standbys;
         this.whenOver = whenOver;
+        this.deadLetters = new DeadLetterBacklog(
+                new DeadLetterBacklog.Owner(
+                        key.groupId(),
+                        dead -> services.letters().write(key.groupId(), partition, dead),
+                        this::archive,
+                        this::deadLettersAttempted),
+                services.letters().hazards(),
+                services.time(),
+                services.timer(),
+                services.background());
     }
 
     Key key() {
@@ -196,7 +208,7 @@ public final class SharePartition implements PartitionWatcher {
             }
             users++;
             first = !loading;
-            if (!first && (users > 1 || queue == null || validating)) {
+            if (!first && (users > 1 || (queue == null && deadLetters.isEmpty()) || validating)) {
                 return true;
             }
             loading = true;
@@ -214,10 +226,20 @@ public final class SharePartition implements PartitionWatcher {
     private void validated(StoredState.Loaded state) {
         synchronized (this) {
             validating = false;
-            stopping |= !stored.isSameQueue(state);
+            stopping |= !continues(state);
         }
         endIfUnused();
         tell(0);
+    }
+
+    /// Under the monitor: whether nobody has reset or deleted the state. A group that was created again may have the
+    /// same epoch, but lacks the records that wait for their dead letters.
+    private boolean continues(StoredState.Loaded state) {
+        return queue != null
+                ? stored.isSameQueue(state)
+                : state instanceof StoredState.Loaded.Found found
+                        && found.stateEpoch() == loadedStateEpoch
+                        && !found.runs().isEmpty();
     }
 
     /// Loads the state again if the settings of a work queue have changed.
@@ -286,9 +308,15 @@ public final class SharePartition implements PartitionWatcher {
     }
 
     /// The state is forgotten when nobody is interested, but not before all of it is written down.
+    /// Blocked dead letters keep it loaded, but do not hold up a reload, which finds them again.
     private void endIfUnused() {
-        endIf(() ->
-                (stopping || isUnused()) && changesUnderWay == 0 && !writing && !owesWrite() && unwritten.isEmpty());
+        endIf(() -> (stopping || isUnused())
+                && isStored()
+                && (deadLetters.isEmpty() || (stopping && deadLetters.isBlocked())));
+    }
+
+    private boolean isStored() {
+        return changesUnderWay == 0 && !writing && !owesWrite() && unwritten.isEmpty();
     }
 
     void end() {
@@ -317,6 +345,7 @@ public final class SharePartition implements PartitionWatcher {
                 ended.close();
             }
         }
+        deadLetters.close();
         partition.unwatch(this);
         whenOver.accept(this);
         Answer moved = new Answer(Errors.NOT_LEADER_OR_FOLLOWER, "this broker does not lead the partition any more");
@@ -419,6 +448,7 @@ public final class SharePartition implements PartitionWatcher {
             }
             queueSettings = wanted;
             revision = seen;
+            loadedStateEpoch = found.stateEpoch();
             boolean truncates = stored.begin(found, logEnd);
             if (found.startOffset() != startOffset
                     || (queue != null && (truncates || found.queue().sequence() == 0))) {
@@ -612,24 +642,19 @@ public final class SharePartition implements PartitionWatcher {
     ///
     /// @return whether there was one at that offset
     public boolean passOverLost(long readFrom) throws IOException {
-        if (!partition.isOnlyCopy()) {
-            // A skip is final, while another copy may supply the records at a later attempt.
+        Damage range = LostRecords.at(partition, readFrom);
+        if (range == null) {
             return false;
         }
-        for (Damage range : partition.log().damages()) {
-            if (range.hopeless() && range.holds(readFrom) && LostBatch.isProven(partition.log(), range)) {
-                long last = Math.min(range.toOffset(), partition.highWatermark()) - 1;
-                LOG.error(
-                        "A share group skips corrupt records key={} offsets={}-{} reason={}",
-                        key,
-                        readFrom,
-                        last,
-                        range.what());
-                passOver(readFrom, last);
-                return true;
-            }
-        }
-        return false;
+        long last = Math.min(range.toOffset(), partition.highWatermark()) - 1;
+        LOG.error(
+                "A share group skips corrupt records key={} offsets={}-{} reason={}",
+                key,
+                readFrom,
+                last,
+                range.what());
+        passOver(readFrom, last);
+        return true;
     }
 
     private void passOver(long readFrom, long last) {
@@ -731,7 +756,7 @@ public final class SharePartition implements PartitionWatcher {
                 services.counters().acknowledged(all);
                 yield accepted.spans().isEmpty()
                         ? CompletableFuture.completedFuture(Answer.ACCEPTED)
-                        : carryOut(accepted, terms.letters());
+                        : carryOut(accepted);
             }
         };
     }
@@ -740,26 +765,10 @@ public final class SharePartition implements PartitionWatcher {
         return CompletableFuture.completedFuture(new Answer(error, reason));
     }
 
-    /// Has a change written down, after the letters for what the group gives up by it.
-    CompletableFuture<Answer> carryOut(Verdict.Accepted accepted, boolean letters) {
+    /// Stores a change. The result does not wait for its dead letters, which may be blocked for long.
+    CompletableFuture<Answer> carryOut(Verdict.Accepted accepted) {
+        deadLetters.add(accepted.dead());
         var answer = new CompletableFuture<Answer>();
-        if (!letters || accepted.dead().isEmpty()) {
-            writeDown(accepted, answer);
-            return answer;
-        }
-
-        services.letters().write(key.groupId(), partition, accepted.dead()).thenRun(() -> {
-            synchronized (this) {
-                if (records != null) {
-                    records.lettersWritten(accepted);
-                }
-            }
-            writeDown(accepted, answer);
-        });
-        return answer;
-    }
-
-    private void writeDown(Verdict.Accepted accepted, CompletableFuture<Answer> answer) {
         boolean late;
         synchronized (this) {
             changesUnderWay--;
@@ -772,6 +781,35 @@ public final class SharePartition implements PartitionWatcher {
             answer.complete(new Answer(Errors.NOT_LEADER_OR_FOLLOWER, "this broker does not lead the partition"));
         }
         write();
+        return answer;
+    }
+
+    private void archive(List<DeadRecords> dead) {
+        Verdict.Accepted change;
+        synchronized (this) {
+            if (records == null || over) {
+                return;
+            }
+            change = records.archive(dead);
+            decided(change);
+        }
+        var _ = carryOut(change);
+    }
+
+    private void deadLettersAttempted() {
+        boolean idle;
+        synchronized (this) {
+            idle = users == 0 && deadLetters.isBlocked() && isStored();
+        }
+        if (idle) {
+            // Without members there is no write that a reset or a deletion of the group would fence.
+            var _ = stored.read()
+                    .thenAccept(state -> endIf(() -> users == 0
+                            && isStored()
+                            && !(state instanceof StoredState.Loaded.Later)
+                            && !continues(state)));
+        }
+        endIfUnused();
     }
 
     /// A member has left: what it held goes to others.
@@ -825,7 +863,7 @@ public final class SharePartition implements PartitionWatcher {
             }
         }
         if (unlocked.dead() != null) {
-            carryOut(unlocked.dead(), true);
+            carryOut(unlocked.dead());
         }
         write();
         tell(0);

@@ -179,19 +179,19 @@ class InFlightRecordsTest {
         var accepted = (Verdict.Accepted) records.acknowledge("a", List.of(acknowledged), letters, 0);
         assertThat(accepted.dead()).containsExactly(new DeadRecords(1, 2, 1, true), new DeadRecords(3, 3, 1, false));
         Snapshot early = records.snapshot(accepted.spans());
-        assertThat(early.startOffset()).isZero();
-        assertThat(early.doneAboveStart()).isZero();
-        assertThat(early.runs()).allMatch(RecordRun::isAvailable);
+        assertThat(early.startOffset()).isOne();
+        assertThat(early.doneAboveStart()).isOne();
+        records.complete(accepted, true, 0);
+        records.advanceTo(3, 0);
+        assertThat(records.startOffset()).isOne();
         Unlocked unlocked = records.expire(new UnlockTerms(1, true), 30);
         assertThat(unlocked.spans()).isEmpty();
         var expired = Objects.requireNonNull(unlocked.dead());
         assertThat(expired.dead()).containsExactly(new DeadRecords(5, 9, 1, false));
         assertThat(records.nextOffset()).isEqualTo(10);
-        records.lettersWritten(accepted);
-        assertThat(records.snapshot(accepted.spans()).startOffset()).isEqualTo(5);
-        records.complete(accepted, true, 0);
-        records.lettersWritten(expired);
-        records.complete(expired, true, 0);
+        assertThat(records.snapshot(records.archive(accepted.dead()).spans()).startOffset())
+                .isEqualTo(5);
+        records.complete(records.archive(expired.dead()), false, 0);
         assertThat(records.startOffset()).isEqualTo(10);
     }
 

@@ -1,6 +1,7 @@
 package io.moldau.broker.share;
 
 import io.moldau.broker.replica.Partition;
+import io.moldau.common.hazard.Hazards;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -9,6 +10,8 @@ import java.util.concurrent.CompletableFuture;
 public final class KeptLetters implements DeadLetters {
 
     public volatile boolean isWanted;
+    public volatile boolean isBlocked;
+    private final DeadLetterHazards hazards = new DeadLetterHazards(new Hazards());
     private final List<DeadRecords> kept = new ArrayList<>();
 
     @Override
@@ -17,12 +20,18 @@ public final class KeptLetters implements DeadLetters {
     }
 
     @Override
-    public CompletableFuture<Void> write(String groupId, Partition from, List<DeadRecords> records) {
-        return CompletableFuture.runAsync(() -> keep(records));
+    public CompletableFuture<Attempt> write(String groupId, Partition from, List<DeadRecords> records) {
+        return CompletableFuture.supplyAsync(() -> isBlocked ? new Failed("blocked", false) : keep(records));
     }
 
-    private synchronized void keep(List<DeadRecords> records) {
+    @Override
+    public DeadLetterHazards hazards() {
+        return hazards;
+    }
+
+    private synchronized Attempt keep(List<DeadRecords> records) {
         kept.addAll(records);
+        return new Done(records.getLast().last());
     }
 
     public synchronized List<DeadRecords> kept() {

@@ -414,14 +414,34 @@ class QueueRecordsTest {
         assertThat(QueueState.decode(stored.queue()).dead()).isEqualTo(1);
     }
 
-    private Verdict.Accepted rejectWithALetter(QueueRecords queue, long offset) {
+    private Verdict.Accepted reject(QueueRecords queue, long offset) {
         var change = (Verdict.Accepted) queue.acknowledge(
                 "m",
                 List.of(new Acknowledgement(offset, offset, List.of(Acknowledgement.REJECT))),
                 new AcknowledgeTerms(true, 5, 1L << 50, true),
                 now().nanos());
-        queue.lettersWritten(change);
         return change;
+    }
+
+    private Verdict.Accepted rejectWithALetter(QueueRecords queue, long offset) {
+        return queue.archive(reject(queue, offset).dead());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {-1, 0})
+    void aRejectionWaitsForItsDeadLetterThroughALoad(long dueMs) throws IOException {
+        append(1, dueMs, RecordFacts.NEVER);
+        QueueRecords queue = load(DELAYS);
+        assertThat(fetch(queue)).containsExactly(0L);
+        store(queue, reject(queue, 0));
+
+        queue = load(DELAYS);
+        assertThat(fetch(queue)).isEmpty();
+        assertThat(stored.startOffset()).isZero();
+        assertThat(QueueState.decode(stored.queue()).dead()).isZero();
+        store(queue, queue.archive(List.of(new DeadRecords(0, 0, 1, true))));
+        assertThat(stored.startOffset()).isOne();
+        assertThat(QueueState.decode(stored.queue()).dead()).isOne();
     }
 
     @Test

@@ -34,7 +34,8 @@ public final class ShareDeliveryComponent implements Component {
                 new DeadLetterTopics(node.platform().controller(), node.cache())::create,
                 counters,
                 node.time(),
-                node.timer(),
+                node.platform().buffers(),
+                node.hazards(),
                 node.background()));
         SharePartitions partitions = node.closings()
                 .opened(

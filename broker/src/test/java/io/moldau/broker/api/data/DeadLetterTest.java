@@ -2,17 +2,20 @@ package io.moldau.broker.api.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.net.PooledMemory;
 import io.moldau.broker.peer.BrokerConnections;
 import io.moldau.broker.peer.PartitionClient;
 import io.moldau.broker.peer.PeerResponse;
 import io.moldau.broker.replica.AppendTerms;
 import io.moldau.broker.share.DeadLetterSettings;
 import io.moldau.broker.share.DeadLetterTopic;
+import io.moldau.broker.share.DeadLetters;
 import io.moldau.broker.share.DeadRecords;
 import io.moldau.broker.share.ShareCounters;
 import io.moldau.common.ApiError;
 import io.moldau.common.Errors;
-import io.moldau.common.time.HashedWheelTimer;
+import io.moldau.common.hazard.Hazards;
+import io.moldau.metadata.record.PartitionChangeRecord;
 import io.moldau.testing.MockTime;
 import io.moldau.wire.message.ProduceRequestData;
 import io.moldau.wire.message.ProduceResponseData;
@@ -25,6 +28,7 @@ import io.moldau.wire.record.Header;
 import io.moldau.wire.record.Record;
 import io.moldau.wire.record.RecordBatch;
 import io.moldau.wire.record.RecordBatches;
+import io.netty.buffer.ByteBufAllocator;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -45,7 +49,6 @@ class DeadLetterTest implements BrokerConnections, DeadLetterSettings {
     Path directory;
 
     private final MockTime time = new MockTime();
-    private final HashedWheelTimer timer = new HashedWheelTimer(time.nanoseconds(), () -> {});
     private final List<ProduceRequestData> sent = new ArrayList<>();
     private final List<Errors> answers = new ArrayList<>();
     private final ShareCounters counters = new ShareCounters();
@@ -76,7 +79,8 @@ class DeadLetterTest implements BrokerConnections, DeadLetterSettings {
                 },
                 counters,
                 time,
-                timer,
+                new PooledMemory(ByteBufAllocator.DEFAULT),
+                new Hazards(),
                 Runnable::run));
     }
 
@@ -85,8 +89,23 @@ class DeadLetterTest implements BrokerConnections, DeadLetterSettings {
         node.close();
     }
 
-    private CompletableFuture<Void> write(DeadRecords... records) {
-        return letters.write("g", node.partition("t", 3), List.of(records));
+    /// @return why an attempt failed; empty if all records may be archived
+    private String write(DeadRecords... records) {
+        List<DeadRecords> left = List.of(records);
+        while (!left.isEmpty()) {
+            switch (letters.write("g", node.partition("t", 3), left).join()) {
+                case DeadLetters.Failed failed -> {
+                    return failed.reason();
+                }
+                case DeadLetters.Done(long last) ->
+                    left = left.stream()
+                            .filter(it -> it.last() > last)
+                            .map(it -> new DeadRecords(
+                                    Math.max(it.first(), last + 1), it.last(), it.deliveryCount(), it.cause()))
+                            .toList();
+            }
+        }
+        return "";
     }
 
     /// All letters that were sent, each as its headers, with the record's key in front.
@@ -125,7 +144,7 @@ class DeadLetterTest implements BrokerConnections, DeadLetterSettings {
         }
         node.partition("t", 3).appendAsLeader(HeapRecords.of(batch.build()), AppendTerms.CLIENT_LEADER, outcome -> {});
 
-        assertThat(write(new DeadRecords(6, 8, 1, true))).isDone();
+        assertThat(write(new DeadRecords(6, 8, 1, true))).isEmpty();
         assertThat(written()).extracting(it -> it.split(" ", -1)[0]).containsExactly("key", "-", "key");
     }
 
@@ -133,7 +152,7 @@ class DeadLetterTest implements BrokerConnections, DeadLetterSettings {
     void headersTellWhatHappened() {
         node.createTopic("dlq.t", 2);
         assertThat(write(new DeadRecords(1, 1, 1, true), new DeadRecords(4, 5, 5, false)))
-                .isDone();
+                .isEmpty();
         assertThat(written())
                 .containsExactly(
                         "- topic=t partition=3 offset=1 group=g delivery.count=1 message=Offset rejected by client.",
@@ -193,7 +212,7 @@ class DeadLetterTest implements BrokerConnections, DeadLetterSettings {
             batch.appendAt(i, 1, StandardCharsets.UTF_8.encode("key"), null, records.get(i));
         }
         node.partition("t", 3).appendAsLeader(HeapRecords.of(batch.build()), AppendTerms.CLIENT_LEADER, outcome -> {});
-        assertThat(write(new DeadRecords(6, 5 + records.size(), 1, true))).isDone();
+        assertThat(write(new DeadRecords(6, 5 + records.size(), 1, true))).isEmpty();
     }
 
     private List<ByteBuffer> batches() {
@@ -212,7 +231,7 @@ class DeadLetterTest implements BrokerConnections, DeadLetterSettings {
         node.createTopic("dlq.t", 2);
         copies = true;
         maxBytes = 900;
-        assertThat(write(new DeadRecords(0, 5, 1, true))).isDone();
+        assertThat(write(new DeadRecords(0, 5, 1, true))).isEmpty();
         assertThat(sent).hasSizeGreaterThan(1);
         assertThat(written()).hasSize(6).allMatch(it -> it.matches("k(\\d) .* offset=\\1 .*"));
     }
@@ -222,7 +241,7 @@ class DeadLetterTest implements BrokerConnections, DeadLetterSettings {
         node.createTopic("dlq.t", 2);
         copies = true;
         assertThat(write(new DeadRecords(0, 0, 1, true), new DeadRecords(2, 3, 5, false)))
-                .isDone();
+                .isEmpty();
         assertThat(sent).hasSize(1);
         assertThat(written()).extracting(it -> it.substring(0, 2)).containsExactly("k0", "k2", "k3");
     }
@@ -232,56 +251,43 @@ class DeadLetterTest implements BrokerConnections, DeadLetterSettings {
         node.createTopic("dlq.t", 2);
         copies = true;
         maxBytes = 320;
-        assertThat(write(new DeadRecords(0, 1, 1, true))).isDone();
+        assertThat(write(new DeadRecords(0, 1, 1, true))).isEmpty();
         assertThat(written()).hasSize(2).allMatch(it -> it.startsWith("- topic=t"));
     }
 
     @Test
-    void triesAgainAndGivesUp() {
-        node.createTopic("dlq.t", 2);
-        answers.addAll(List.of(Errors.NOT_ENOUGH_REPLICAS, Errors.NOT_LEADER_OR_FOLLOWER));
-        CompletableFuture<Void> done = write(new DeadRecords(0, 0, 1, true));
-        assertThat(done).isNotDone();
-        advance(1_000);
-        advance(2_000);
-        assertThat(done).isDone();
-        assertThat(sent).hasSize(3);
-        for (int i = 0; i < 9; i++) {
-            answers.add(Errors.NOT_ENOUGH_REPLICAS);
-        }
-        done = write(new DeadRecords(0, 0, 1, true));
-        for (int pause = 1_000; pause <= 8_000; pause *= 2) {
-            assertThat(done).isNotDone();
-            advance(pause);
-        }
-        assertThat(done).as("given up").isDone();
-        assertThat(sent).hasSize(8);
+    void onlyRemovingTheSettingDiscardsRecords() {
+        var dead = new DeadRecords(0, 0, 1, true);
+        assertThat(write(dead)).contains("'dlq.t'", "does not exist");
+        creates = true;
+        assertThat(write(dead)).isEmpty();
+        answers.add(Errors.NOT_ENOUGH_REPLICAS);
+        assertThat(write(dead)).contains("NOT_ENOUGH_REPLICAS");
+        accepts = false;
+        assertThat(write(dead)).contains("errors.deadletterqueue.group.enable=true");
+        topic = "t";
+        assertThat(write(dead)).contains("must begin with 'dlq.'");
+        assertThat(counters.lettersLost()).isZero();
+
+        topic = "";
+        assertThat(letters.isWanted("g")).isFalse();
+        assertThat(write(dead)).isEmpty();
+        assertThat(sent).hasSize(2);
         assertThat(counters.lettersWritten()).isOne();
         assertThat(counters.lettersLost()).isOne();
     }
 
-    private void advance(long ms) {
-        time.advanceMillis(ms);
-        timer.advanceTo(time.nanoseconds());
-    }
-
     @Test
-    void onlyFitTopicsGetLetters() {
-        assertThat(write(new DeadRecords(0, 0, 1, true)))
-                .as("there is no topic")
-                .isDone();
+    void aFailedReadOfTheOriginalWritesNothing() {
+        node.createTopic("dlq.t", 2);
+        copies = true;
+        node.change(
+                "t",
+                3,
+                node.registration("t", 3)
+                        .merge(PartitionChangeRecord.newBuilder().setLeader(-1).build()));
+        assertThat(write(new DeadRecords(0, 0, 1, true))).contains("offset 0 of t-3 cannot be read");
         assertThat(sent).isEmpty();
-        creates = true;
-        assertThat(write(new DeadRecords(0, 0, 1, true))).as("it is made").isDone();
-        assertThat(sent).hasSize(1);
-        accepts = false;
-        assertThat(write(new DeadRecords(0, 0, 1, true))).isDone();
-        accepts = true;
-        topic = "t";
-        assertThat(write(new DeadRecords(0, 0, 1, true))).as("another prefix").isDone();
-        assertThat(sent).hasSize(1);
-        topic = "";
-        assertThat(letters.isWanted("g")).isFalse();
     }
 
     @Override

@@ -2,10 +2,12 @@ package io.moldau.broker.api.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.config.HeaderFilter;
 import io.moldau.broker.net.NetworkConfig;
 import io.moldau.broker.replica.AppendTerms;
 import io.moldau.broker.request.RequestMetrics;
 import io.moldau.broker.share.DeadRecords;
+import io.moldau.broker.share.QueueSettings;
 import io.moldau.broker.share.ShareCounters;
 import io.moldau.broker.share.ShareGroupSettings.OffsetReset;
 import io.moldau.broker.share.ShareSession;
@@ -51,6 +53,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// ShareFetch and ShareAcknowledge as bytes over a socket.
 class ShareFetchTest {
@@ -492,7 +496,7 @@ class ShareFetchTest {
         produce(3);
         assertThat(fetch("a", 0)).containsExactly("0-2 x1");
         assertThat(acknowledge("a", 1, 1, 1, 3)).isEqualTo(Errors.NONE);
-        assertThat(node.letters.kept()).containsExactly(new DeadRecords(1, 1, 1, true));
+        Await.whileTrue(() -> node.letters.kept().isEmpty());
         assertThat(acknowledge("a", 2, 2, 2, 1)).isEqualTo(Errors.NONE);
         assertThat(acknowledge("a", 3, 0, 0, 2)).isEqualTo(Errors.NONE);
         // Only now, or the first lock could expire before those acknowledgements.
@@ -504,6 +508,67 @@ class ShareFetchTest {
         assertThat(node.letters.kept())
                 .containsExactly(new DeadRecords(1, 1, 1, true), new DeadRecords(0, 0, 2, false));
         assertThat(fetch("a", 5)).containsExactly("3-3 x1");
+    }
+
+    private static QueueSettings keyOrder() {
+        return new QueueSettings(false, QueueSettings.NONE.backoff(), 0, false, true, HeaderFilter.ALL);
+    }
+
+    private void rejectWhileDeadLettersAreBlocked(boolean queue) {
+        node.shareSettings.queue = queue ? keyOrder() : QueueSettings.NONE;
+        node.letters.isWanted = true;
+        node.letters.isBlocked = true;
+        produce(3);
+        assertThat(fetch("a", 0)).containsExactly("0-2 x1");
+        produce(1);
+        assertThat(fetch("a", 1, acknowledge(0, 0, 1), acknowledge(1, 1, 3), acknowledge(2, 2, 1)))
+                .containsExactly("3-3 x1");
+        assertThat(acknowledge("a", 2, 3, 3, 1)).isEqualTo(Errors.NONE);
+    }
+
+    private void assertWaitsAndThenGetsItsDeadLetter() {
+        var figures = node.sharePartitions.inspect("g", node.partition("t", 0)).join();
+        assertThat(figures.inFlight()).isOne();
+        assertThat(figures.ready() + figures.dead()).isZero();
+        assertThat(node.shareState.startOffset("g", topicId)).isOne();
+        node.letters.isBlocked = false;
+        Await.whileTrue(() -> node.shareState.startOffset("g", topicId) < 4);
+        assertThat(node.letters.kept()).containsExactly(new DeadRecords(1, 1, 1, true));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aBlockedDeadLetterOutlivesItsLeader(boolean queue) {
+        rejectWhileDeadLettersAreBlocked(queue);
+        changeLeader();
+        produce(1);
+        assertThat(fetch("a", 3)).containsExactly("4-4 x1");
+        assertThat(acknowledge("a", 4, 4, 4, 1)).isEqualTo(Errors.NONE);
+        assertWaitsAndThenGetsItsDeadLetter();
+    }
+
+    @Test
+    void aBlockedDeadLetterDoesNotHoldUpAChangeOfSettings() {
+        rejectWhileDeadLettersAreBlocked(false);
+        node.shareSettings.queue = keyOrder();
+        assertWaitsAndThenGetsItsDeadLetter();
+    }
+
+    @Test
+    void aBlockedDeadLetterOutlivesTheLastMember() {
+        rejectWhileDeadLettersAreBlocked(false);
+        client.close();
+        Await.whileTrue(() -> node.shareSessions.size() > 0);
+        assertWaitsAndThenGetsItsDeadLetter();
+        Await.whileTrue(() -> node.sharePartitions.size() > 0);
+    }
+
+    @Test
+    void aBlockedDeadLetterEndsWithItsGroup() {
+        rejectWhileDeadLettersAreBlocked(false);
+        client.close();
+        node.shareState.fail(Errors.GROUP_ID_NOT_FOUND);
+        Await.whileTrue(() -> node.sharePartitions.size() > 0);
     }
 
     @Test
