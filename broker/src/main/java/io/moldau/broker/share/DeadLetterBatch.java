@@ -30,7 +30,8 @@ record DeadLetterBatch(ByteBuffer bytes, int count, long lastOffset) {
             QueueHeaders.DELIVER_AFTER,
             QueueHeaders.EXPIRES_AT,
             QueueHeaders.EXPIRES_AFTER,
-            QueueHeaders.GROUP);
+            QueueHeaders.GROUP,
+            QueueHeaders.REDRIVEN);
 
     /// Where the records come from.
     record Origin(String groupId, String topic, int partition) {}

@@ -20,9 +20,9 @@ final class FactsReader implements RecordScan.HeaderSink, RecordScan.KeySink {
     private int conditions;
 
     /// @param readsHeaders whether [QueueHeaders] count
-    FactsReader(String groupId, QueueSettings settings, boolean readsHeaders) {
+    FactsReader(String groupId, String topic, QueueSettings settings, boolean readsHeaders) {
         this.settings = settings;
-        this.headers = new QueueHeaders(groupId);
+        this.headers = new QueueHeaders(groupId, topic);
         this.readsHeaders = readsHeaders;
         this.filters = !settings.filter().equals(HeaderFilter.ALL);
     }

@@ -244,7 +244,8 @@ public final class QueuePartition {
             rescanIsNext = !again;
             from = again ? Objects.requireNonNull(rescan).first() : intake.position();
             end = again ? Objects.requireNonNull(rescan).last() + 1 : end;
-            facts = new FactsReader(groupId, settings, intake.readsHeaders());
+            facts = new FactsReader(
+                    groupId, owner.partition().topicPartition().topic(), settings, intake.readsHeaders());
         }
         if (settings.headers()) {
             owner.standbys().closeIfMemoryIsShort();

@@ -172,7 +172,9 @@ final class QueueStandby implements PartitionWatcher {
 
     private RecordFacts.@Nullable Scan read(long from, long end) {
         try {
-            return reader.rescan(from, end, view.isolation(), new FactsReader(key.groupId(), view.settings(), true));
+            var facts =
+                    new FactsReader(key.groupId(), partition.topicPartition().topic(), view.settings(), true);
+            return reader.rescan(from, end, view.isolation(), facts);
         } catch (IOException | ApiException | MalformedMessageException e) {
             // No delivery depends on it: as the leader, this node would read on from here and report the failure.
             LOG.debug("A standby cannot read the log and will retry key={} offset={}", key, from, e);

@@ -25,7 +25,8 @@ record DeadLetter(String group, TopicPartition origin, long offset, boolean hasC
             QueueHeaders.DELIVER_AFTER,
             QueueHeaders.EXPIRES_AT,
             QueueHeaders.EXPIRES_AFTER,
-            QueueHeaders.GROUP);
+            QueueHeaders.GROUP,
+            QueueHeaders.REDRIVEN);
 
     /// Null if the record is not a letter.
     static @Nullable DeadLetter of(ConsumerRecord<byte[], byte[]> record) {
@@ -62,6 +63,8 @@ record DeadLetter(String group, TopicPartition origin, long offset, boolean hasC
             }
         }
         headers.add(new RecordHeader(QueueHeaders.GROUP, group.getBytes(StandardCharsets.UTF_8)));
+        headers.add(new RecordHeader(
+                QueueHeaders.REDRIVEN, (origin.topic() + "/" + group).getBytes(StandardCharsets.UTF_8)));
         return new ProducerRecord<>(origin.topic(), origin.partition(), content.key(), content.value(), headers);
     }
 }

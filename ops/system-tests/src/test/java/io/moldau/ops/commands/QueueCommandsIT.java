@@ -98,8 +98,23 @@ class QueueCommandsIT {
 
         ok("next", "produce jobs");
         assertThat(ok("", "consume jobs --share jobs -n 2 -F %k:%v:%h").out().lines())
-                .containsExactly("k:job:trace=7,moldau-group=jobs", "null:next:");
+                .containsExactly("k:job:trace=7,moldau-group=jobs,moldau-redriven=jobs/jobs", "null:next:");
         assertThat(ok("", "consume jobs --share other -n 1").out()).isEqualTo("next\n");
+    }
+
+    @Test
+    void aRedrivenJobThatIsPassedOnWithItsHeadersArrives() {
+        queue("orders");
+        queue("parcels");
+        ok("job", "produce orders");
+        letters("orders", "orders", 0);
+        ok("", "queue redrive orders");
+        String headers = ok("", "consume orders -o 1 -n 1 -F %h").out().strip();
+
+        ok("job", "produce parcels -H " + headers.replace(",", " -H "));
+        ok("next", "produce parcels");
+
+        assertThat(ok("", "consume parcels --share parcels -n 1").out()).isEqualTo("job\n");
     }
 
     @Test
@@ -115,7 +130,8 @@ class QueueCommandsIT {
         assertThat(first.status()).isOne();
         assertThat(first.error()).contains("offset 0 of bare-0, is gone");
         assertThat(first.out()).containsPattern("bare +0 +1 +0 +1").contains("Stopped before the end");
-        assertThat(ok("", "consume bare -e -o 3 -F %v:%h").out()).isEqualTo("one:trace=7,moldau-group=bare\n");
+        assertThat(ok("", "consume bare -e -o 3 -F %v:%h").out())
+                .isEqualTo("one:trace=7,moldau-group=bare,moldau-redriven=bare/bare\n");
 
         // A second letter for a record counts as a duplicate only within one run.
         assertThat(ok("", "queue redrive bare").out())

@@ -22,6 +22,10 @@ public final class QueueHeaders implements RecordScan.HeaderSink {
     /// The only share group that gets the record.
     public static final String GROUP = "moldau-group";
 
+    /// `TOPIC/GROUP`: a redrive to that topic has added [#GROUP] with that value. It does not count in other topics,
+    /// to which workers pass records on with their headers.
+    public static final String REDRIVEN = "moldau-redriven";
+
     /// In place of a time.
     public static final long NONE = -1;
 
@@ -33,17 +37,27 @@ public final class QueueHeaders implements RecordScan.HeaderSink {
     private static final byte[][] TIME_NAMES =
             TIMES.stream().map(QueueHeaders::utf8).toArray(byte[][]::new);
     private static final byte[] GROUP_NAME = utf8(GROUP);
+    private static final byte[] REDRIVEN_NAME = utf8(REDRIVEN);
     private static final int DELIVER = 0;
     private static final int EXPIRES = 2;
 
     private final byte[] group;
+    private final String topic;
     private final long[] times = {NONE, NONE, NONE, NONE};
     private @Nullable String malformed;
-    private boolean forAnotherGroup;
+    private @Nullable String otherGroup;
+    private int groupHeaders;
+    private String redriven = "";
 
     /// @param group the reader's; empty if it only validates
     public QueueHeaders(String group) {
+        this(group, "");
+    }
+
+    /// @param topic of the records; empty ignores [#REDRIVEN]
+    public QueueHeaders(String group, String topic) {
         this.group = utf8(group);
+        this.topic = topic;
     }
 
     private static byte[] utf8(String text) {
@@ -54,7 +68,9 @@ public final class QueueHeaders implements RecordScan.HeaderSink {
     public void reset() {
         Arrays.fill(times, NONE);
         malformed = null;
-        forAnotherGroup = false;
+        otherGroup = null;
+        groupHeaders = 0;
+        redriven = "";
     }
 
     @Override
@@ -67,8 +83,15 @@ public final class QueueHeaders implements RecordScan.HeaderSink {
             }
         }
         if (is(GROUP_NAME, name, nameSize)) {
-            forAnotherGroup = valueSize > 0 && !is(group, value, valueSize);
+            otherGroup = valueSize > 0 && !is(group, value, valueSize) ? text(value, valueSize) : null;
+            groupHeaders++;
+        } else if (!topic.isEmpty() && is(REDRIVEN_NAME, name, nameSize)) {
+            redriven = text(value, valueSize);
         }
+    }
+
+    private static String text(byte[] value, int size) {
+        return new String(value, 0, Math.clamp(size, 0, value.length), StandardCharsets.UTF_8);
     }
 
     private static boolean is(byte[] wanted, byte[] found, int size) {
@@ -90,7 +113,16 @@ public final class QueueHeaders implements RecordScan.HeaderSink {
     }
 
     public boolean isForAnotherGroup() {
-        return forAnotherGroup;
+        return otherGroup != null && !isFromRedriveElsewhere();
+    }
+
+    /// A redrive leaves exactly one [#GROUP], so a second one, or another value, is a producer's own.
+    private boolean isFromRedriveElsewhere() {
+        int slash = redriven.indexOf('/');
+        return groupHeaders == 1
+                && slash > 0
+                && !redriven.substring(0, slash).equals(topic)
+                && redriven.substring(slash + 1).equals(otherGroup);
     }
 
     /// When the record may be delivered, or [#NONE].
