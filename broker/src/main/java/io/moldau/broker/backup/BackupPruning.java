@@ -25,7 +25,8 @@ public record BackupPruning(BackupStore store, String source) {
 
     public record Result(int cuts, int keptCuts, int objects, long bytes) {}
 
-    /// Keeps what a restore to `sinceMs` or any later time needs, and so always the newest cut.
+    /// Keeps what a restore to `sinceMs` or any later time needs, and so always the newest cut. An incomplete
+    /// cut does not replace the complete one before it.
     ///
     /// @throws StoreException before anything is deleted, if the newest cut lacks an object; before any record is
     ///     deleted, if a kept cut, checkpoint or page cannot be read
@@ -42,8 +43,11 @@ public record BackupPruning(BackupStore store, String source) {
         });
         requireComplete(cuts.getFirst(), unused);
 
+        List<CutName> due = cuts.stream().filter(cut -> cut.timeMs() <= sinceMs).toList();
+        CutName complete =
+                due.stream().filter(cut -> !cut.isIncomplete()).findFirst().orElse(null);
         List<CutName> old =
-                cuts.stream().filter(cut -> cut.timeMs() <= sinceMs).skip(1).toList();
+                due.stream().skip(1).filter(cut -> !cut.equals(complete)).toList();
         for (CutName cut : old.reversed()) {
             store.delete(BackupStore.CUTS, cut);
         }

@@ -7,6 +7,7 @@ import io.moldau.metadata.message.SavedCut;
 import io.moldau.metadata.message.SavedRange;
 import io.moldau.metadata.record.Id;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -22,6 +23,7 @@ public final class BackupVerification {
     private final Set<String> checked = new HashSet<>();
     private final Set<String> problems = new LinkedHashSet<>();
     private final VisitedPages pages = new VisitedPages();
+    private final List<CutGaps> gaps = new ArrayList<>();
     private long bytes;
 
     /// @param progress receives the bytes that were verified so far
@@ -45,6 +47,9 @@ public final class BackupVerification {
     private void read(CutName name) throws StoreException {
         noting("", () -> {
             SavedCut cut = store.read(name);
+            if (name.isIncomplete()) {
+                gaps.add(CutGaps.of(name, cut));
+            }
             Map<Id, String> topics = new HashMap<>();
             cut.getTopicsList().forEach(topic -> topics.put(topic.getId(), topic.getName()));
             for (SavedChain chain : cut.getChainsList()) {
@@ -86,6 +91,11 @@ public final class BackupVerification {
 
     public List<String> problems() {
         return List.copyOf(problems);
+    }
+
+    /// One for each incomplete cut.
+    public List<CutGaps> gaps() {
+        return List.copyOf(gaps);
     }
 
     public long bytes() {

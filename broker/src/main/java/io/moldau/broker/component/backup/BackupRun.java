@@ -1,10 +1,10 @@
 package io.moldau.broker.component.backup;
 
 import io.moldau.broker.backup.BackupStore;
+import io.moldau.broker.backup.CutGaps;
 import io.moldau.broker.backup.CutName;
 import io.moldau.broker.component.backup.CutAttempt.Key;
 import io.moldau.broker.component.backup.CutAttempt.Target;
-import io.moldau.broker.coordinator.share.ShareStateTopic;
 import io.moldau.common.ApiException;
 import io.moldau.log.store.StoreException;
 import io.moldau.metadata.controller.op.BackupCalls;
@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +42,9 @@ public final class BackupRun {
 
     private static final int MAX_ATTEMPTS = 200;
 
+    /// Cuts that are given up for a gap, before one is stored as incomplete.
+    private static final int MAX_RETAKES = 4;
+
     private final BackupContext context;
     private final Steps steps;
     private final long ticket;
@@ -53,13 +57,18 @@ public final class BackupRun {
     private final Set<String> foundCompacted = new HashSet<>();
     private List<Target> targets = List.of();
     private BackupRecord.@Nullable Result result;
-    private String problem = "";
+    private LogStarts starts = new LogStarts(SavedCut.getDefaultInstance());
+
+    /// Stays until a cut is stored, also from run to run: attempts that upload something may still all fail.
+    private String problem;
+
+    private boolean cutHasGap;
+    private int retakes;
     private boolean begun;
     private int attempts;
     private int idleAttempts;
     private long names;
     private long copiedBytes;
-    private long missedOffsets;
     private long cutMs;
     private long newestCutMs;
     private long reportedMs;
@@ -70,6 +79,7 @@ public final class BackupRun {
         this.steps = context.steps();
         MetadataImage image = context.node().image();
         this.state = image.backups().backup();
+        this.problem = state.getProblem();
         this.ticket = state.getRequested();
         this.checkpoint = new CutName(
                 image.cluster().incarnation().toString(),
@@ -87,7 +97,7 @@ public final class BackupRun {
                 .thenCompose(_ -> {
                     var outcome = ReportBackupRequest.newBuilder().setTicket(ticket);
                     if (result != null) {
-                        return context.report(outcome.setResult(result));
+                        return context.report(outcome.setResult(result).setProblem(problem));
                     }
                     LOG.warn("Backup failed reason=\"{}\"", problem);
                     return context.isInCharge()
@@ -98,7 +108,11 @@ public final class BackupRun {
 
     private boolean retries(@Nullable Void ignored, @Nullable Throwable failure) {
         if (failure == null) {
-            return false;
+            if (result == null) {
+                retakes++;
+                LOG.info("Records were deleted before they were copied; taking another cut retakes={}", retakes);
+            }
+            return result == null;
         }
         problem = Steps.describe(failure);
         Throwable cause = Steps.cause(failure);
@@ -123,9 +137,8 @@ public final class BackupRun {
                                     running -> running ? upkeep(cut).thenCompose(_ -> steps.pause(200)) : Steps.END))
                     .thenCompose(_ -> cut.take())
                     .thenCompose(taken -> confirm(cut, taken))
-                    .thenCompose(_ -> copyCompacted(cut))
-                    .thenCompose(_ -> steps.each(targets(cut, false), target -> copy(cut, target, false, chains)))
-                    .thenCompose(_ -> steps.run(() -> publish(cut)))
+                    .thenCompose(_ -> copyAll(cut))
+                    .thenCompose(_ -> unlessRetaking(() -> steps.run(() -> publish(cut))))
                     .exceptionallyComposeAsync(
                             failure -> cut.resumeCompaction().thenCompose(_ -> CompletableFuture.failedFuture(failure)),
                             steps);
@@ -149,7 +162,10 @@ public final class BackupRun {
         boolean resumes = running != null && (cut == null || running.timeMs() > cut.timeMs());
         String area = resumes ? BackupStore.RUNNING : BackupStore.CUTS;
         CutName name = resumes ? running : cut;
-        SavedCut base = name == null ? null : readBase(area, name);
+        SavedCut previous = readIntact(BackupStore.CUTS, cut);
+        starts = new LogStarts(previous == null ? SavedCut.getDefaultInstance() : previous);
+        SavedCut newest = resumes ? readIntact(area, name) : previous;
+        SavedCut base = newest != null && newest.getFull() == state.getFull() ? newest : null;
         if (base != null) {
             base.getChainsList().forEach(chain -> chains.put(new Key(chain.getTopicId(), chain.getPartition()), chain));
         }
@@ -177,11 +193,10 @@ public final class BackupRun {
         }
     }
 
-    /// @return null if it is corrupt, or from before the last request for a full backup
-    private @Nullable SavedCut readBase(String area, CutName name) throws StoreException {
+    /// @return null if there is none, or it is corrupt
+    private @Nullable SavedCut readIntact(String area, @Nullable CutName name) throws StoreException {
         try {
-            SavedCut base = context.store().read(area, name);
-            return base.getFull() == state.getFull() ? base : null;
+            return name == null ? null : context.store().read(area, name);
         } catch (StoreException e) {
             if (e.kind() != StoreException.Kind.CORRUPT) {
                 throw e;
@@ -193,6 +208,7 @@ public final class BackupRun {
 
     private CompletableFuture<Void> confirm(CutAttempt cut, List<Target> taken) {
         targets = taken;
+        cutHasGap = false;
         cutMs = context.nowMs();
         return report(true).thenAccept(response -> {
             if (response.getLeaderships() != BackupCalls.leaderships(cut.image)) {
@@ -215,32 +231,43 @@ public final class BackupRun {
                 .toList();
     }
 
-    /// These come first, and count only if compaction stayed paused throughout.
-    private CompletableFuture<?> copyCompacted(CutAttempt cut) {
+    /// A gap does not interrupt a group of partitions: the next cut then knows all that are at risk, and has less to
+    /// copy.
+    private CompletableFuture<?> copyAll(CutAttempt cut) {
+        List<Target> plain = targets(cut, false);
+        List<Target> urgent = starts.urgent(plain);
+        Set<Target> early = new HashSet<>(urgent);
+        List<Target> rest = starts.inCopyOrder(
+                plain.stream().filter(target -> !early.contains(target)).toList());
+        return steps.each(urgent, target -> copy(cut, target, false, chains))
+                .thenCompose(_ -> unlessRetaking(() -> copyCompacted(cut)))
+                .thenCompose(_ -> cut.resumeCompaction())
+                .thenCompose(_ -> unlessRetaking(() -> steps.each(rest, target -> copy(cut, target, false, chains))));
+    }
+
+    private CompletableFuture<Void> unlessRetaking(Supplier<CompletableFuture<Void>> work) {
+        return cutHasGap && retakes < MAX_RETAKES ? CompletableFuture.completedFuture(null) : work.get();
+    }
+
+    /// These count only if compaction stayed paused throughout.
+    private CompletableFuture<Void> copyCompacted(CutAttempt cut) {
         Map<Key, SavedChain> copied = new LinkedHashMap<>();
-        return steps.each(targets(cut, true), target -> copy(cut, target, true, copied))
+        return steps.each(starts.inCopyOrder(targets(cut, true)), target -> copy(cut, target, true, copied))
                 .thenCompose(_ -> cut.renew())
-                .thenCompose(_ -> {
-                    chains.putAll(copied);
-                    return cut.resumeCompaction();
-                });
+                .thenRun(() -> chains.putAll(copied));
     }
 
     private CompletableFuture<Void> copy(CutAttempt cut, Target target, boolean compacted, Map<Key, SavedChain> into) {
         SavedChain before = chains.get(target.key());
         var copy = new PartitionCopy(context, this, target, before, compacted);
-        return steps.repeat(() ->
-                        copy.step(cutMs).thenComposeAsync(more -> upkeep(cut).thenApply(_ -> more), steps))
+        return steps.repeat(() -> copy.step(cut, cutMs)
+                        .thenComposeAsync(more -> upkeep(cut).thenApply(_ -> more), steps))
                 .whenComplete((_, _) -> copy.discardPending())
                 .thenRun(() -> {
                     into.put(target.key(), copy.chain());
-                    long missed = before == null ? 0 : target.offsets().getStartOffset() - before.getEndOffset();
-                    if (missed > 0 && !target.topic().equals(ShareStateTopic.NAME)) {
-                        missedOffsets += missed;
-                        LOG.warn(
-                                "Records were deleted before a backup copied them partition={} offsets={}",
-                                target,
-                                missed);
+                    if (copy.hasGap()) {
+                        cutHasGap = true;
+                        starts.noteOvertaken(target);
                     }
                 });
     }
@@ -310,16 +337,21 @@ public final class BackupRun {
         if (nameMs > cutMs) {
             LOG.warn("A cut is dated after its predecessor, which is ahead of the clock aheadMs={}", nameMs - cutMs);
         }
-        SavedCut.Builder saved = cut.metadata()
-                .setTimeMs(nameMs)
-                .setFull(state.getFull())
-                .setCopiedBytes(copiedBytes)
-                .setMissedOffsets(missedOffsets);
+        SavedCut.Builder saved =
+                cut.metadata().setTimeMs(nameMs).setFull(state.getFull()).setCopiedBytes(copiedBytes);
+        Map<Target, Long> missed = new LinkedHashMap<>();
         for (Target target : targets) {
-            saved.addChains(Objects.requireNonNull(chains.get(target.key())))
+            SavedChain chain = Objects.requireNonNull(chains.get(target.key()));
+            long offsets = starts.missedOffsets(target, chain);
+            if (offsets > 0) {
+                missed.put(target, offsets);
+            }
+            saved.addChains(chain)
+                    .setMissedOffsets(saved.getMissedOffsets() + offsets)
                     .setLogBytes(saved.getLogBytes() + target.offsets().getLogBytes());
         }
-        var name = new CutName(source(), nameMs, checkpoint.run());
+        var unmarked = new CutName(source(), nameMs, checkpoint.run());
+        CutName name = cutHasGap ? unmarked.asIncomplete() : unmarked;
         requireCheckpoint();
         // The current level, because it can rise between the cut's image and its offsets.
         context.store().write(BackupStore.CUTS, name, saved.build(), context.level());
@@ -333,8 +365,16 @@ public final class BackupRun {
                 .setFull(state.getFull())
                 .setStore(context.store().objects().location())
                 .setCopiedBytes(copiedBytes)
-                .setMissedOffsets(missedOffsets)
+                .setMissedOffsets(saved.getMissedOffsets())
                 .build();
+        missed.forEach((target, offsets) ->
+                LOG.warn("Records were deleted before a backup copied them partition={} offsets={}", target, offsets));
+        if (cutHasGap) {
+            problem = CutGaps.of(name, saved.build()).describe();
+            LOG.warn("Backup incomplete reason=\"{}\"", problem);
+            return;
+        }
+        problem = "";
         LOG.info(
                 "Backup complete cut={} partitions={} copiedBytes={}",
                 Instant.ofEpochMilli(nameMs),
@@ -379,7 +419,6 @@ public final class BackupRun {
         copiedBytes += bytes;
         if (resumable != null) {
             idleAttempts = 0;
-            problem = "";
             chains.put(target.key(), resumable);
         }
     }

@@ -148,12 +148,27 @@ final class CutAttempt {
         return targets;
     }
 
+    /// The present log start of a partition outside the internal topics. Only a follower's fetch would report it.
+    CompletableFuture<Long> logStart(Target target) {
+        return send(Step.READ_DATA, Set.of(target.leader()))
+                .thenApply(response -> response.getOffsetsList().stream()
+                        .filter(now -> target.key().equals(new Key(now.getTopicId(), now.getPartition()))
+                                && now.getLeaderEpoch() == target.offsets().getLeaderEpoch())
+                        .findFirst()
+                        .orElseThrow(() -> Steps.passing("The leader of " + target + " is changing."))
+                        .getStartOffset());
+    }
+
     /// The merged responses of all leaders.
     private CompletableFuture<CutResponse> send(Step step) {
+        return send(step, leaders);
+    }
+
+    private CompletableFuture<CutResponse> send(Step step, Set<Integer> brokers) {
         byte[] request =
                 CutRequest.newBuilder().setStep(step).setToken(token).build().toByteArray();
         var all = CompletableFuture.completedFuture(CutResponse.newBuilder());
-        for (int leader : leaders) {
+        for (int leader : brokers) {
             all = all.thenCombine(
                     context.links()
                             .call(

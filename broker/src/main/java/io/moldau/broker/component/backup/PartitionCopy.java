@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// Extends one partition's chain to the end of a cut, by fetching from the leader of the cut. Owned by the steps of its
 /// run.
 ///
-/// The chain begins again if the log does not continue it. Any other surprise fails the cut, and the next one decides.
+/// The chain begins again if the log does not continue it, or if the log start passes the copy, which leaves a gap.
+/// Any other surprise fails the cut, and the next one decides.
 final class PartitionCopy {
     private static final short FETCH_VERSION = 17;
     private static final int FETCH_BYTES = 1 << 20;
@@ -47,9 +48,11 @@ final class PartitionCopy {
     private final boolean compacted;
     private final PendingPiece pending;
     private SavedChain.Builder chain;
+    private long start;
     private long position;
     private int lastEpoch;
     private boolean continues;
+    private boolean outOfRange;
     private boolean tombstonesDropped;
     private int emptyFetches;
     private int corruptFetches;
@@ -66,6 +69,7 @@ final class PartitionCopy {
         this.run = run;
         this.target = target;
         this.cut = target.offsets();
+        this.start = cut.getStartOffset();
         this.compacted = compacted;
         this.prefix = BackupStore.prefix(run.source(), cut.getTopicId(), cut.getPartition());
         this.chain = SavedChain.newBuilder();
@@ -84,7 +88,7 @@ final class PartitionCopy {
     }
 
     private void beginAgain() {
-        position = cut.getStartOffset();
+        position = start;
         lastEpoch = -1;
         continues = false;
         pending.clear();
@@ -104,20 +108,29 @@ final class PartitionCopy {
     /// What is uploaded so far.
     SavedChain chain() {
         List<SavedRange> live = chain.getNewest().getPiecesList().stream()
-                .filter(piece -> piece.getEndOffset() > cut.getStartOffset())
+                .filter(piece -> piece.getEndOffset() > start)
                 .toList();
         chain.getNewestBuilder().clearPieces().addAllPieces(live);
-        return chain.setStartOffset(cut.getStartOffset()).build();
+        return chain.setStartOffset(start).build();
+    }
+
+    /// Whether the chain lacks records that the partition had at the cut.
+    boolean hasGap() {
+        return start > cut.getStartOffset();
     }
 
     /// Completes with whether there is more to copy.
-    CompletableFuture<Boolean> step(long cutMs) throws StoreException {
+    CompletableFuture<Boolean> step(CutAttempt attempt, long cutMs) throws StoreException {
+        if (outOfRange) {
+            outOfRange = false;
+            return attempt.logStart(target).thenAccept(this::skipTo).thenApply(_ -> true);
+        }
         boolean done = position >= cut.getEndOffset() && chain.getLeaderEpoch() == cut.getLeaderEpoch();
         if (pending.size() > 0 && (done || pending.size() >= run.pieceBytes())) {
             upload();
         }
         if (done) {
-            chain.setCompleteMs(cutMs);
+            chain.setCompleteMs(hasGap() ? 0 : cutMs);
             return Steps.END;
         }
         var request = new FetchRequestData()
@@ -146,6 +159,16 @@ final class PartitionCopy {
                 });
     }
 
+    /// Drops the records before the gap too. Consumers would pass a hole without notice, whereas an offset below the
+    /// log start is an error, and a hole could hide the marker of a transaction or a tombstone.
+    private void skipTo(long logStart) {
+        if (logStart <= position) {
+            throw failed(Errors.OFFSET_OUT_OF_RANGE.toString());
+        }
+        start = Math.min(logStart, cut.getEndOffset());
+        beginAgain();
+    }
+
     private void take(FetchResponseData response) {
         // Over a client quota the leader returns no partition, and delays the next request.
         if (response.throttleTimeMs() > 0 && response.responses().isEmpty()) {
@@ -161,6 +184,10 @@ final class PartitionCopy {
                 && (error == Errors.OFFSET_OUT_OF_RANGE
                         || fetched.divergingEpoch().endOffset() >= 0)) {
             beginAgain();
+            return;
+        }
+        if (error == Errors.OFFSET_OUT_OF_RANGE && LogStarts.allowsGap(target)) {
+            outOfRange = true;
             return;
         }
         if (error != Errors.NONE) {

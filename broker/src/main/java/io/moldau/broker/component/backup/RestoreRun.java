@@ -1,6 +1,7 @@
 package io.moldau.broker.component.backup;
 
 import io.moldau.broker.backup.BackupStore;
+import io.moldau.broker.backup.CutGaps;
 import io.moldau.broker.backup.CutName;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
@@ -11,6 +12,7 @@ import io.moldau.metadata.message.SavedTopic;
 import io.moldau.metadata.record.Id;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.RestoreRecord;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -45,6 +47,7 @@ public record RestoreRun(BackupContext context, RestoreRecord state) {
                 throw new ApiException(
                         Errors.UNKNOWN_TOPIC_OR_PARTITION, "The cut has no topic to exclude for " + unknown + ".");
             }
+            requireAcceptedGaps(name, found);
             return List.of(AdvanceRestoreRequest.newBuilder()
                     .setCut(name.path())
                     .setCutMs(name.timeMs())
@@ -69,6 +72,23 @@ public record RestoreRun(BackupContext context, RestoreRecord state) {
         return requests;
     }
 
+    /// A restore cannot be cancelled, so only the operator may choose between missing records and an older cut.
+    private void requireAcceptedGaps(CutName name, SavedCut cut) throws StoreException {
+        CutGaps gaps = CutGaps.of(name, withoutExcluded(cut, state));
+        if (gaps.isEmpty() || state.getWanted().getAtMs() == name.timeMs()) {
+            return;
+        }
+        String alternative = context.store().names(BackupStore.CUTS, name.source() + "/").stream()
+                .filter(other -> other.timeMs() < name.timeMs() && !other.isIncomplete())
+                .findFirst()
+                .map(other -> ", or the last complete cut before it with --at " + Instant.ofEpochMilli(other.timeMs()))
+                .orElse("");
+        throw new ApiException(
+                Errors.POLICY_VIOLATION,
+                gaps.describe() + " Restore it without them with --at " + Instant.ofEpochMilli(name.timeMs())
+                        + alternative + ".");
+    }
+
     /// Begins another request if the last is full, and returns the size of the last with these records.
     private static int add(List<AdvanceRestoreRequest.Builder> requests, int size, int records) {
         if (size + records <= BATCH_RECORDS) {
@@ -80,7 +100,10 @@ public record RestoreRun(BackupContext context, RestoreRecord state) {
 
     /// The chosen cut, without the excluded topics.
     static SavedCut read(BackupStore store, RestoreRecord state) throws StoreException {
-        SavedCut cut = store.read(nameOf(state));
+        return withoutExcluded(store.read(nameOf(state)), state);
+    }
+
+    private static SavedCut withoutExcluded(SavedCut cut, RestoreRecord state) {
         Set<String> excluded = Set.copyOf(state.getWanted().getExcludedTopicsList());
         Set<Id> left = new HashSet<>();
         SavedCut.Builder wanted = cut.toBuilder().clearTopics().clearChains();

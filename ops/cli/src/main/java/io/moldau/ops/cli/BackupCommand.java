@@ -1,5 +1,6 @@
 package io.moldau.ops.cli;
 
+import io.moldau.broker.backup.CutName;
 import io.moldau.metadata.controller.op.BackupCalls;
 import io.moldau.metadata.controller.op.RestoreCalls;
 import io.moldau.metadata.image.BackupState;
@@ -99,7 +100,8 @@ final class BackupCommand {
                 ? ""
                 : " " + Words.count(last.getMissedOffsets(), "offset") + " had been deleted before any backup.";
         return (backup.hasLast()
-                        ? "The newest cut is of " + Words.instant(last.getCutMs()) + "; it added "
+                        ? "The newest cut is of " + Words.instant(last.getCutMs())
+                                + (isIncomplete(last.getCut()) ? " and incomplete" : "") + "; it added "
                                 + Words.bytes(last.getCopiedBytes()) + "." + missed
                         : "This cluster has no backup.")
                 + problem;
@@ -107,7 +109,8 @@ final class BackupCommand {
 
     private static String restoreText(BackupStatusResponse status) {
         RestoreRecord restore = status.getRestore();
-        String cut = "the cut of " + Words.instant(restore.getCutMs());
+        String cut = (isIncomplete(restore.getCut()) ? "the incomplete cut of " : "the cut of ")
+                + Words.instant(restore.getCutMs());
         String state = switch (restore.getPhase()) {
             case NONE, UNRECOGNIZED -> "Nothing was restored.";
             case REQUESTED -> "Looking for the cut.";
@@ -140,6 +143,11 @@ final class BackupCommand {
                                 + String.join(", ", restore.getSkippedSettingsList()) + ".");
     }
 
+    private static boolean isIncomplete(String cut) {
+        CutName name = CutName.parse(cut);
+        return name != null && name.isIncomplete();
+    }
+
     private static String restoreProblem(RestoreRecord restore) {
         return new BackupState(BackupRecord.getDefaultInstance(), restore).restoreProblem();
     }
@@ -155,10 +163,12 @@ final class BackupCommand {
                 backup.hasRun()
                         ? backup.getRun().getCopiedBytes()
                         : backup.getLast().getCopiedBytes());
+        value.put("lastCutIncomplete", isIncomplete(backup.getLast().getCut()));
         value.put("missedOffsets", backup.getLast().getMissedOffsets());
         value.put("problem", backup.getProblem());
         value.put("restorePhase", restore.getPhase().name().toLowerCase(Locale.ROOT));
         value.put("restoredCutMs", restore.getCut().isEmpty() ? -1 : restore.getCutMs());
+        value.put("restoredCutIncomplete", isIncomplete(restore.getCut()));
         value.put("restoreProblem", restoreProblem(restore));
         value.put("absentBrokers", List.copyOf(status.getAbsentBrokersList()));
         value.put("topicsWithFewerReplicas", restore.getReducedTopics());

@@ -3,6 +3,7 @@ package io.moldau.ops.cli;
 import io.moldau.broker.backup.BackupPruning;
 import io.moldau.broker.backup.BackupStore;
 import io.moldau.broker.backup.BackupVerification;
+import io.moldau.broker.backup.CutGaps;
 import io.moldau.broker.backup.CutName;
 import io.moldau.broker.config.ConfiguredStores;
 import io.moldau.broker.config.NodeConfig;
@@ -118,7 +119,8 @@ abstract class BackupStoreCommand implements Callable<Integer> {
         @Override
         void run(BackupStore store) throws StoreException {
             List<CutName> all = cuts(store);
-            var table = new TextTable("TIME", "SOURCE", "TOPICS", "PARTITIONS", "LOCAL SIZE", "ADDED");
+            var table = new TextTable(
+                    "TIME", "SOURCE", "TOPICS", "PARTITIONS", "LOCAL SIZE", "ADDED", "MISSED OFFSETS", "STATE");
             var values = new ArrayList<Map<String, Object>>();
             for (CutName name : all.stream()
                     .sorted(Comparator.comparingLong(CutName::timeMs).reversed())
@@ -136,14 +138,18 @@ abstract class BackupStoreCommand implements Callable<Integer> {
                             cut.getTopicsCount(),
                             cut.getChainsCount(),
                             Words.bytes(cut.getLogBytes()),
-                            Words.bytes(cut.getCopiedBytes()));
+                            Words.bytes(cut.getCopiedBytes()),
+                            cut.getMissedOffsets(),
+                            name.isIncomplete() ? "incomplete" : "complete");
                     value.put("topics", cut.getTopicsCount());
                     value.put("partitions", cut.getChainsCount());
                     value.put("logBytes", cut.getLogBytes());
                     value.put("copiedBytes", cut.getCopiedBytes());
+                    value.put("missedOffsets", cut.getMissedOffsets());
+                    value.put("incompletePartitions", CutGaps.of(name, cut).partitions());
                 } catch (StoreException e) {
                     // One corrupt cut must not hide the others.
-                    table.row(Words.instant(name.timeMs()), name.source(), "-", "-", "-", "-");
+                    table.row(Words.instant(name.timeMs()), name.source(), "-", "-", "-", "-", "-", "unreadable");
                     value.put("problem", String.valueOf(e.getMessage()));
                     context.note(String.valueOf(e.getMessage()));
                 }
@@ -201,13 +207,14 @@ abstract class BackupStoreCommand implements Callable<Integer> {
             value.put("cuts", cuts.size());
             value.put("bytes", verification.bytes());
             value.put("problems", problems);
-            context.print(
-                    json,
-                    value,
-                    problems.isEmpty()
-                            ? "Verified " + Words.count(cuts.size(), "cut") + " with "
-                                    + Words.bytes(verification.bytes()) + " of records."
-                            : String.join("\n", problems));
+            value.put("incompleteCuts", verification.gaps().size());
+            var lines = new ArrayList<>(problems);
+            if (problems.isEmpty()) {
+                lines.add("Verified " + Words.count(cuts.size(), "cut") + " with " + Words.bytes(verification.bytes())
+                        + " of records.");
+            }
+            verification.gaps().forEach(gaps -> lines.add(gaps.describe()));
+            context.print(json, value, String.join("\n", lines));
             if (!problems.isEmpty()) {
                 throw new ToolException(
                         "The backup has " + Words.count(problems.size(), "corrupt or missing object") + ".",
