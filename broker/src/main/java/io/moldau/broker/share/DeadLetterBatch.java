@@ -1,5 +1,6 @@
 package io.moldau.broker.share;
 
+import io.moldau.common.Uuid;
 import io.moldau.wire.record.BatchBuilder;
 import io.moldau.wire.record.Header;
 import io.moldau.wire.record.QueueHeaders;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Letters as a record batch. What each is about is in its headers, as Kafka names them (KIP-1191).
@@ -34,7 +36,9 @@ record DeadLetterBatch(ByteBuffer bytes, int count, long lastOffset) {
             QueueHeaders.REDRIVEN);
 
     /// Where the records come from.
-    record Origin(String groupId, String topic, int partition) {}
+    ///
+    /// @param leaderEpochs in which each offset was written; -1 if that is not known
+    record Origin(String groupId, String topic, Uuid topicId, int partition, LongToIntFunction leaderEpochs) {}
 
     /// Letters for the first of the records, one at least, and no more than fit.
     ///
@@ -107,6 +111,11 @@ record DeadLetterBatch(ByteBuffer bytes, int count, long lastOffset) {
                     case EXHAUSTED -> "Offset delivery count exceeded the threshold.";
                     case EXPIRED -> "Offset expired.";
                 }));
+        // A new topic of that name, or a truncation, puts another record at the offset. These identify the original
+        // without reading it.
+        headers.add(header("moldau.topic.id", origin.topicId().toString()));
+        headers.add(header(
+                "moldau.leader.epoch", Integer.toString(origin.leaderEpochs().applyAsInt(offset))));
         return headers;
     }
 

@@ -151,7 +151,8 @@ public final class DeadLetterTopic implements DeadLetters {
                     unreadable(from, records.getFirst().first(), e));
         }
         DeadLetterBatch batch = DeadLetterBatch.of(
-                new DeadLetterBatch.Origin(groupId, source.topic(), source.partition()),
+                new DeadLetterBatch.Origin(
+                        groupId, source.topic(), from.topicId(), source.partition(), from.log()::epochForOffset),
                 DeadRecords.between(records, 0, originals.upTo()),
                 originals.records(),
                 maxBytes,

@@ -153,7 +153,10 @@ class DeadLetterTest implements BrokerConnections, DeadLetterSettings {
         node.createTopic("dlq.t", 2);
         assertThat(write(new DeadRecords(1, 1, 1, true), new DeadRecords(4, 5, 5, false)))
                 .isEmpty();
+        String identity = " moldau.topic.id=" + node.partition("t", 3).topicId() + " moldau.leader.epoch=0";
         assertThat(written())
+                .allMatch(it -> it.endsWith(identity))
+                .map(it -> it.replace(identity, ""))
                 .containsExactly(
                         "- topic=t partition=3 offset=1 group=g delivery.count=1 message=Offset rejected by client.",
                         "- topic=t partition=3 offset=4 group=g delivery.count=5"

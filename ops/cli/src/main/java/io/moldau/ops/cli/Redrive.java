@@ -1,6 +1,7 @@
 package io.moldau.ops.cli;
 
 import io.moldau.broker.coordinator.group.RedriveGroups;
+import io.moldau.ops.report.Picture.Topic;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -50,7 +51,7 @@ final class Redrive {
     }
 
     /// 64 neighbouring offsets, which share one word of [#seen].
-    private record Block(TopicPartition partition, long index) {}
+    private record Block(TopicPartition partition, String topicId, int leaderEpoch, long index) {}
 
     private final ToolContext context;
     private final Connections connections;
@@ -58,7 +59,7 @@ final class Redrive {
     private final Map<TopicPartition, Row> rows =
             new TreeMap<>(Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition));
     private final Map<Block, Long> seen = new HashMap<>();
-    private final Map<String, Integer> partitionCounts = new HashMap<>();
+    private final Map<String, Topic> targets = new HashMap<>();
     private final Map<TopicPartition, OffsetAndMetadata> positions = new HashMap<>();
     private final List<ProducerRecord<byte[], byte[]>> pending = new ArrayList<>();
     private long pendingBytes;
@@ -158,8 +159,8 @@ final class Redrive {
             return;
         }
         TopicPartition origin = letter.origin();
-        checkTarget(origin, record);
-        var block = new Block(origin, letter.offset() / Long.SIZE);
+        Topic target = checkTarget(origin, record);
+        var block = new Block(origin, letter.topicId(), letter.leaderEpoch(), letter.offset() / Long.SIZE);
         long bit = 1L << (letter.offset() % Long.SIZE);
         if ((seen.getOrDefault(block, 0L) & bit) != 0) {
             count(origin, 0, 1, 0);
@@ -169,10 +170,11 @@ final class Redrive {
                 ? record
                 : NeededAcl.onTopic(AclOperation.READ, origin.topic())
                         .call(() -> connections.originals().find(origin, letter.offset()));
-        if (content == null) {
+        String mismatch = content == null || letter.hasCopy() ? null : letter.mismatch(target.id(), content);
+        if (content == null || mismatch != null) {
             count(origin, 0, 0, 1);
             context.note("The letter at " + place(record) + " has no copy, and its original, offset " + letter.offset()
-                    + " of " + origin + ", is gone.");
+                    + " of " + origin + ", is gone" + (mismatch == null ? "." : ": " + mismatch + "."));
             return;
         }
         seen.merge(block, bit, (a, b) -> a | b);
@@ -192,23 +194,27 @@ final class Redrive {
         return "offset " + record.offset() + " of " + record.topic() + "-" + record.partition();
     }
 
-    private void checkTarget(TopicPartition origin, ConsumerRecord<byte[], byte[]> letter) {
-        if (origin.partition() >= partitionCounts.computeIfAbsent(origin.topic(), this::partitionsOfTarget)) {
+    private Topic checkTarget(TopicPartition origin, ConsumerRecord<byte[], byte[]> letter) {
+        Topic target =
+                targets.containsKey(origin.topic()) ? targets.get(origin.topic()) : describeTarget(origin.topic());
+        if (target == null || origin.partition() >= target.partitions().size()) {
             throw new ToolException(
                     "The letter at " + place(letter) + " is for partition " + origin + ", which does not exist.",
                     "Restore the partition, or skip the letter with 'moldau groups reset-offsets "
                             + RedriveGroups.of(group) + "'.");
         }
+        targets.put(origin.topic(), target);
+        return target;
     }
 
-    private int partitionsOfTarget(String topic) {
+    private @Nullable Topic describeTarget(String topic) {
         Cluster cluster = connections.cluster();
         // A refusal in the middle of a transaction would leave aborted records in the other topics.
         boolean exists = connections.producer() == null
                 ? NeededAcl.checkTopic(cluster, topic, AclOperation.DESCRIBE, AclOperation.DESCRIBE_CONFIGS)
                 : NeededAcl.checkTopic(cluster, topic, AclOperation.WRITE, AclOperation.DESCRIBE_CONFIGS);
         if (!exists) {
-            return 0;
+            return null;
         }
         if (!QueueSettings.honoursHeaders(cluster, topic)) {
             throw new ToolException(
@@ -216,7 +222,7 @@ final class Redrive {
                             + "=true, so its other share groups would get the redriven records too.",
                     QueueSettings.headersRemedy(topic));
         }
-        return cluster.topics(Set.of(topic)).getFirst().partitions().size();
+        return cluster.topics(Set.of(topic)).getFirst();
     }
 
     private void commit() {

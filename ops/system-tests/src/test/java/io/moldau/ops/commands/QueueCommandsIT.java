@@ -140,6 +140,37 @@ class QueueCommandsIT {
     }
 
     @Test
+    void aRecordOfANewTopicIsNeitherTheOriginalNorADuplicate() {
+        queue("reused");
+        ok("old", "produce reused");
+        reject("reused");
+        ok("", "consume dlq.reused -o 0 -n 1");
+        ok("", "topics delete reused");
+        ok("", "topics create reused -p 1 -c moldau.queue.headers=true");
+        produceFromTheFuture("reused");
+        reject("reused");
+        ok("", "consume dlq.reused -o 0 -n 2");
+
+        Result result = run("", "queue redrive reused");
+
+        assertThat(result.error()).contains("is gone: the topic was created again");
+        assertThat(result.out()).containsPattern("reused +0 +1 +0 +1");
+    }
+
+    @Test
+    void anotherRecordAtTheOffsetIsNotRedriven() {
+        queue("cut");
+        letters("cut", "cut", 0);
+        letters("cut", "cut", Map.of("moldau.leader.epoch", "7"), 0);
+        produceFromTheFuture("cut");
+
+        Result result = run("", "queue redrive cut");
+
+        assertThat(result.error()).contains("newer than the dead letter", "another leader epoch");
+        assertThat(result.out()).containsPattern("cut +0 +0 +0 +2");
+    }
+
+    @Test
     void twoRedrivesAtOnceCommitEachRecordOnce() {
         queue("race");
         List<String> values =
@@ -216,16 +247,31 @@ class QueueCommandsIT {
         }
     }
 
-    /// Writes letters without copies, as a broker does.
-    private static void letters(String topic, String group, int... offsets) {
-        try (var producer = new KafkaProducer<>(
+    private static KafkaProducer<String, String> producer() {
+        return new KafkaProducer<>(
                 Map.<String, Object>of("bootstrap.servers", node.bootstrapServers()),
                 new StringSerializer(),
-                new StringSerializer())) {
+                new StringSerializer());
+    }
+
+    private static void produceFromTheFuture(String topic) {
+        try (var producer = producer()) {
+            var _ = producer.send(new ProducerRecord<>(topic, 0, System.currentTimeMillis() + 600_000, "k", "new"));
+        }
+    }
+
+    /// Writes letters without copies, as earlier releases do.
+    private static void letters(String topic, String group, int... offsets) {
+        letters(topic, group, Map.of(), offsets);
+    }
+
+    private static void letters(String topic, String group, Map<String, String> more, int... offsets) {
+        try (var producer = producer()) {
             for (int offset : offsets) {
                 var letter = new ProducerRecord<String, String>("dlq." + topic, null);
                 Map.of("topic", topic, "partition", "0", "offset", Integer.toString(offset), "group", group)
                         .forEach((name, value) -> letter.headers().add("__dlq.errors." + name, value.getBytes(UTF_8)));
+                more.forEach((name, value) -> letter.headers().add("__dlq.errors." + name, value.getBytes(UTF_8)));
                 var _ = producer.send(letter);
             }
         }
