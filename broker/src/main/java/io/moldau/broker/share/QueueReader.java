@@ -9,6 +9,7 @@ import io.moldau.broker.replica.Partition;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.log.BatchReader;
+import io.moldau.log.scrub.Damage;
 import io.moldau.wire.protocol.BufferRecords;
 import io.moldau.wire.protocol.MalformedMessageException;
 import io.moldau.wire.protocol.RecordBytes;
@@ -109,8 +110,12 @@ final class QueueReader {
     private RecordFacts.@Nullable Scan scan(
             long from, long end, int most, FetchIsolation isolation, FactsReader facts, boolean onlyDelayed)
             throws IOException {
-        FetchedRecords read =
-                read(from, Math.clamp((long) most * averageRecordBytes, MIN_READ_BYTES, READ_BYTES), isolation);
+        FetchedRecords read;
+        try {
+            read = read(from, Math.clamp((long) most * averageRecordBytes, MIN_READ_BYTES, READ_BYTES), isolation);
+        } catch (ApiException e) {
+            return new RecordFacts.Scan(from, Math.min(skipLost(from, e), end), List.of());
+        }
         if (read == null) {
             return null;
         }
@@ -265,8 +270,13 @@ final class QueueReader {
             if (response.addPrefetched(prefetched, reader)) {
                 continue;
             }
-            FetchedRecords read =
-                    read(response.next(), readBytes(wanted, response.handled()), FetchIsolation.HIGH_WATERMARK);
+            FetchedRecords read;
+            try {
+                read = read(response.next(), readBytes(wanted, response.handled()), FetchIsolation.HIGH_WATERMARK);
+            } catch (ApiException e) {
+                response.missBelow(skipLost(response.next(), e));
+                continue;
+            }
             if (read == null) {
                 return new Delivery(
                         response.records(),
@@ -300,6 +310,25 @@ final class QueueReader {
             read.release();
         }
         return new Delivery(response.records(), response.handled(), response.missing(), 0, 0, null);
+    }
+
+    /// The offset after corrupt records that no repair can bring back, since a share group cannot seek.
+    ///
+    /// @throws ApiException the failure, if it has another cause
+    private long skipLost(long offset, ApiException failure) throws IOException {
+        Damage lost =
+                onlyAsLeader && failure.error() == Errors.CORRUPT_MESSAGE ? LostRecords.at(partition, offset) : null;
+        if (lost == null) {
+            throw failure;
+        }
+        LOG.error(
+                "A share group skips corrupt records partition={} offsets={}-{} reason={}",
+                partition.topicPartition(),
+                offset,
+                lost.toOffset() - 1,
+                lost.what());
+        counters.readFailed();
+        return lost.toOffset();
     }
 
     /// Enough for the wanted records that follow each other closely; 1 reads one batch.
