@@ -30,6 +30,18 @@ final class QueueCluster implements AutoCloseable {
     final TestCluster nodes;
     final Admin admin;
 
+    /// Node 1 is the controller, and has the internal topics.
+    static QueueCluster withOneCoordinator(Path directory, int count) throws Exception {
+        var cluster = new QueueCluster(directory, 1);
+        cluster.create("internal", List.of(1), Map.of());
+        cluster.begin("internal");
+        for (int id = 2; id <= count; id++) {
+            cluster.nodes.addBroker(id);
+        }
+        cluster.nodes.start();
+        return cluster;
+    }
+
     QueueCluster(Path directory, int count) throws IOException, InterruptedException {
         Path store = Files.createDirectories(directory.resolve("store"));
         nodes = TestCluster.combined(directory, count);

@@ -3,24 +3,40 @@ package io.moldau.broker.share;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
+import io.moldau.common.OffsetAndEpoch;
+import io.moldau.log.epoch.LeaderEpochHistory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// What a work queue stores beside Kafka's state of a share partition, in the same record.
 ///
-/// The bytes are a version (1), the sequence (8), and varints in the order of the fields.
+/// The bytes are a version (1), the sequence (8), in version 2 the writer's position (12), and varints in the order of
+/// the other fields.
 ///
 /// @param sequence rises with each write, so that the coordinator ignores a late one
 /// @param delays null unless the group follows due times
+/// @param writtenAt the high watermark and epoch of the leader that stored it; null below level 9
 record QueueState(
-        long sequence, long dead, long expired, @Nullable Delays delays) {
+        long sequence,
+        long dead,
+        long expired,
+        @Nullable Delays delays,
+        @Nullable OffsetAndEpoch writtenAt) {
 
     static final QueueState NONE = new QueueState(0, 0, 0, null);
 
     private static final byte VERSION = 1;
+    private static final byte VERSION_WITH_POSITION = 2;
+    private static final int SEQUENCE_END = 1 + Long.BYTES;
+
+    QueueState(long sequence, long dead, long expired, @Nullable Delays delays) {
+        this(sequence, dead, expired, delays, null);
+    }
 
     /// The state of the records with a due time from `from` to `end`, exclusive, in place of Kafka's.
     /// Those after the cursor, by due time and offset, are waiting. The others are finished unless open.
@@ -29,6 +45,7 @@ record QueueState(
     /// @param open delivery counts by offset
     record Delays(long from, long end, long lowest, long cursorMs, long cursorOffset, SortedMap<Long, Integer> open) {}
 
+    /// In version 1.
     ByteString encode() {
         ByteString.Output bytes = ByteString.newOutput();
         CodedOutputStream out = CodedOutputStream.newInstance(bytes, 256);
@@ -56,6 +73,25 @@ record QueueState(
         return bytes.toByteString();
     }
 
+    /// Turns the result of [#encode] into version 2.
+    static ByteString withPosition(ByteString encoded, OffsetAndEpoch writtenAt) {
+        var header =
+                ByteBuffer.allocate(SEQUENCE_END + Long.BYTES + Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        encoded.substring(0, SEQUENCE_END).copyTo(header);
+        header.put(0, VERSION_WITH_POSITION).putLong(writtenAt.offset()).putInt(writtenAt.leaderEpoch());
+        return ByteString.copyFrom(header.flip()).concat(encoded.substring(SEQUENCE_END));
+    }
+
+    /// Up to where the log has the records that this state is about. After an unclean election, later offsets may
+    /// already belong to new records.
+    long validEnd(LeaderEpochHistory epochs, long logEnd) {
+        if (writtenAt == null) {
+            return logEnd;
+        }
+        long epochEnd = epochs.endOffsetFor(writtenAt.leaderEpoch(), logEnd).offset();
+        return epochEnd >= 0 && epochEnd < writtenAt.offset() ? Math.min(epochEnd, logEnd) : logEnd;
+    }
+
     /// @throws IOException if the bytes are corrupt or of a newer release
     static QueueState decode(ByteString bytes) throws IOException {
         if (bytes.isEmpty()) {
@@ -63,14 +99,16 @@ record QueueState(
         }
         CodedInputStream in = bytes.newCodedInput();
         byte version = in.readRawByte();
-        if (version != VERSION) {
-            throw new IOException("it has format version " + version + ", and this release reads " + VERSION);
+        if (version != VERSION && version != VERSION_WITH_POSITION) {
+            throw new IOException(
+                    "it has format version " + version + ", and this release reads up to " + VERSION_WITH_POSITION);
         }
         long sequence = in.readFixed64();
+        OffsetAndEpoch writtenAt = version == VERSION ? null : new OffsetAndEpoch(in.readFixed64(), in.readFixed32());
         long dead = in.readUInt64();
         long expired = in.readUInt64();
         if (in.isAtEnd()) {
-            return new QueueState(sequence, dead, expired, null);
+            return new QueueState(sequence, dead, expired, null, writtenAt);
         }
         var delays = new Delays(
                 in.readSInt64(), in.readSInt64(), in.readSInt64(), in.readSInt64(), in.readSInt64(), new TreeMap<>());
@@ -78,6 +116,6 @@ record QueueState(
             offset += in.readUInt64();
             delays.open.put(offset, in.readUInt32());
         }
-        return new QueueState(sequence, dead, expired, delays);
+        return new QueueState(sequence, dead, expired, delays, writtenAt);
     }
 }

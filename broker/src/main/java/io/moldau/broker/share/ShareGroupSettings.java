@@ -1,6 +1,7 @@
 package io.moldau.broker.share;
 
 import io.moldau.broker.replica.FetchIsolation;
+import io.moldau.common.MoldauVersion;
 import java.time.Duration;
 
 /// What a share group's settings come to now. Any thread.
@@ -18,6 +19,12 @@ public interface ShareGroupSettings {
     }
 
     OffsetReset offsetReset(String groupId);
+
+    /// Whether the group has its own `share.auto.offset.reset`.
+    boolean hasOffsetReset(String groupId);
+
+    /// The cluster's level of `moldau.version`.
+    MoldauVersion level();
 
     /// `share.record.lock.duration.ms`
     int recordLockDurationMs(String groupId);

@@ -11,6 +11,7 @@ import io.moldau.broker.share.InFlightRecords.Verdict;
 import io.moldau.broker.share.RecordRun.Lock;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.MoldauVersion;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
 import io.moldau.common.time.Time;
@@ -130,8 +131,6 @@ public final class SharePartition implements PartitionWatcher {
     /// Offsets can be reset while a group has no members, so a partition that stayed loaded checks that first.
     private boolean validating;
 
-    private int loadedStateEpoch;
-
     private @Nullable TimerTask lingering;
     private @Nullable Answer failure;
     private int users;
@@ -238,7 +237,7 @@ public final class SharePartition implements PartitionWatcher {
         return queue != null
                 ? stored.isSameQueue(state)
                 : state instanceof StoredState.Loaded.Found found
-                        && found.stateEpoch() == loadedStateEpoch
+                        && found.stateEpoch() == stored.stateEpoch()
                         && !found.runs().isEmpty();
     }
 
@@ -366,13 +365,11 @@ public final class SharePartition implements PartitionWatcher {
 
     private void loaded(StoredState.Loaded state) {
         switch (state) {
-            // A standby may have many records to catch up with.
             case StoredState.Loaded.Found found
-            when found.startOffset() >= 0 && found.queue().delays() != null ->
-                services.background().execute(() -> begin(found, found.startOffset()));
-            case StoredState.Loaded.Found found when found.startOffset() >= 0 -> begin(found, found.startOffset());
-            // A look for a time may read the disk.
-            case StoredState.Loaded.Found found -> services.background().execute(() -> beginAnew(found));
+            when found.startOffset() >= 0 && found.queue().sequence() == 0 ->
+                begin(found, partition.logEndOffset(), /* isNew= */ false);
+            // That may read the disk, and a standby may have many records to catch up with.
+            case StoredState.Loaded.Found found -> services.background().execute(() -> beginFromLog(found));
             case StoredState.Loaded.Later later -> loadLater(later.reason());
             case StoredState.Loaded.Failed failed -> {
                 LOG.warn("No share state key={} error={} reason={}", key, failed.error(), failed.reason());
@@ -384,18 +381,25 @@ public final class SharePartition implements PartitionWatcher {
         }
     }
 
-    private void beginAnew(StoredState.Loaded.Found found) {
-        long startOffset;
+    private void beginFromLog(StoredState.Loaded.Found found) {
+        boolean isNew = found.startOffset() < 0;
+        StoredState.Loaded.Found state;
+        long validEnd;
         try {
-            startOffset = StartOffsets.find(
-                    services.settings().offsetReset(key.groupId()),
-                    partition,
-                    services.time().milliseconds());
+            state = isNew
+                    ? StartOffsets.firstState(
+                            found,
+                            key.groupId(),
+                            services.settings(),
+                            partition,
+                            services.time().milliseconds())
+                    : found;
+            validEnd = state.queue().validEnd(partition.log().leaderEpochs(), partition.logEndOffset());
         } catch (ApiException | StorageException e) {
             loadLater(String.valueOf(e.getMessage()));
             return;
         }
-        begin(found, startOffset);
+        begin(state, validEnd, isNew);
     }
 
     private void loadLater(String reason) {
@@ -418,15 +422,18 @@ public final class SharePartition implements PartitionWatcher {
         }
     }
 
-    private void begin(StoredState.Loaded.Found found, long startOffset) {
+    /// @param validEnd see [QueueState#validEnd]
+    private void begin(StoredState.Loaded.Found found, long validEnd, boolean isNew) {
         int deliveryLimit = services.settings().deliveryCountLimit(key.groupId());
         Object seen = services.settings().revision();
         QueueSettings wanted = services.settings()
                 .queue(key.groupId(), partition.topicPartition().topic());
         readsCommitted = services.settings().isReadCommitted(key.groupId());
         long logStart = partition.logStartOffset();
-        long logEnd = partition.logEndOffset();
-        long start = Math.clamp(startOffset, logStart, Math.max(logStart, logEnd));
+        boolean isPlain = wanted.isPlain() && found.queue().delays() == null;
+        // A plain group does not update what it stored as a work queue.
+        long logEnd = isPlain ? partition.logEndOffset() : validEnd;
+        long start = Math.clamp(found.startOffset(), logStart, Math.max(logStart, logEnd));
         var loaded = new QueueRecords.Loaded(start, found.runs(), found.queue(), logEnd);
         DelayedRecords known = standbys.takeOver(key, partition, wanted, loaded);
         long now = services.time().nanoseconds();
@@ -437,8 +444,8 @@ public final class SharePartition implements PartitionWatcher {
                 }
                 return;
             }
-            if (wanted.isPlain() && found.queue().delays() == null) {
-                var plain = InFlightRecords.restored(startOffset, found.runs(), logStart, logEnd);
+            if (isPlain) {
+                var plain = InFlightRecords.restored(found.startOffset(), found.runs(), logStart, logEnd);
                 plain.lockExhausted(deliveryLimit, new Lock(NOBODY, now));
                 records = plain;
             } else {
@@ -448,10 +455,8 @@ public final class SharePartition implements PartitionWatcher {
             }
             queueSettings = wanted;
             revision = seen;
-            loadedStateEpoch = found.stateEpoch();
             boolean truncates = stored.begin(found, logEnd);
-            if (found.startOffset() != startOffset
-                    || (queue != null && (truncates || found.queue().sequence() == 0))) {
+            if (isNew || (queue != null && (truncates || found.queue().sequence() == 0))) {
                 // Else the next leader would look for a beginning again, and find another one.
                 unwritten.add(new Unwritten(null, List.of(), new CompletableFuture<>()));
             }
@@ -494,7 +499,9 @@ public final class SharePartition implements PartitionWatcher {
                     : records.snapshot(
                             now.stream().flatMap(it -> it.spans().stream()).toList());
         }
-        stored.write(snapshot).thenAccept(answer -> written(now, answer));
+        boolean withPosition = queue != null && services.settings().level().isAtLeast(MoldauVersion.LEVEL_9);
+        stored.write(snapshot, withPosition ? partition.highWatermark() : -1)
+                .thenAccept(answer -> written(now, answer));
     }
 
     private void written(List<Unwritten> now, Answer answer) {

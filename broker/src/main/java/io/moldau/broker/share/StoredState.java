@@ -2,6 +2,7 @@ package io.moldau.broker.share;
 
 import io.moldau.broker.share.SharePartition.Answer;
 import io.moldau.common.Errors;
+import io.moldau.common.OffsetAndEpoch;
 import io.moldau.wire.message.ReadShareGroupStateRequestData;
 import io.moldau.wire.message.ReadShareGroupStateResponseData;
 import io.moldau.wire.message.WriteShareGroupStateRequestData;
@@ -52,6 +53,10 @@ final class StoredState {
         stateEpoch = found.stateEpoch();
         terms = new QueueWriteTerms(found.queue().sequence() > 0, beyond ? logEnd : -1);
         return beyond;
+    }
+
+    int stateEpoch() {
+        return stateEpoch;
     }
 
     /// Whether nobody has reset or deleted the state of a work queue since it was loaded.
@@ -107,7 +112,8 @@ final class StoredState {
         }
     }
 
-    CompletableFuture<Answer> write(InFlightRecords.Snapshot snapshot) {
+    /// @param highWatermark stored with a work queue's state; -1 for none
+    CompletableFuture<Answer> write(InFlightRecords.Snapshot snapshot, long highWatermark) {
         var batches = new ArrayList<WriteShareGroupStateRequestData.StateBatch>();
         for (RecordRun run : snapshot.runs()) {
             batches.add(new WriteShareGroupStateRequestData.StateBatch()
@@ -123,8 +129,12 @@ final class StoredState {
                 .setStartOffset(snapshot.startOffset())
                 .setDeliveryCompleteCount(snapshot.doneAboveStart())
                 .setStateBatches(batches);
-        QueueTag.put(snapshot.queue(), data::addUnknownTaggedField);
         if (!snapshot.queue().isEmpty()) {
+            QueueTag.put(
+                    highWatermark < 0
+                            ? snapshot.queue()
+                            : QueueState.withPosition(snapshot.queue(), new OffsetAndEpoch(highWatermark, leaderEpoch)),
+                    data::addUnknownTaggedField);
             terms.put(data::addUnknownTaggedField);
         }
         return state.write(new WriteShareGroupStateRequestData()

@@ -1,5 +1,7 @@
 package io.moldau.broker.share;
 
+import io.moldau.common.MoldauVersion;
+
 /// Settings that a test changes while it runs, the same for all groups.
 public final class TestShareSettings implements ShareGroupSettings {
 
@@ -25,6 +27,16 @@ public final class TestShareSettings implements ShareGroupSettings {
     @Override
     public OffsetReset offsetReset(String groupId) {
         return offsetReset;
+    }
+
+    @Override
+    public boolean hasOffsetReset(String groupId) {
+        return true;
+    }
+
+    @Override
+    public MoldauVersion level() {
+        return MoldauVersion.LATEST;
     }
 
     @Override

@@ -34,7 +34,7 @@ public enum MoldauVersion {
     /// A registration lists the topics whose records the broker had fsynced.
     LEVEL_8,
 
-    /// Retention and compaction wait for work queues.
+    /// Retention and compaction wait for work queues, whose state has the position of its writer.
     LEVEL_9;
 
     /// The name of the feature.

@@ -7,7 +7,9 @@ import io.moldau.broker.config.MoldauKeys;
 import io.moldau.broker.config.QueueConfigKeys;
 import io.moldau.broker.share.QueueSettings;
 import io.moldau.broker.share.ShareGroupSettings;
+import io.moldau.common.MoldauVersion;
 import io.moldau.common.config.ConfigKey;
+import io.moldau.metadata.image.ConfigResource;
 import io.moldau.metadata.image.MetadataImage;
 import java.time.Duration;
 import java.util.function.Supplier;
@@ -25,6 +27,19 @@ record DynamicShareGroupSettings(ConfigResolver resolver, Supplier<MetadataImage
             case "latest" -> new OffsetReset.Latest();
             default -> new OffsetReset.ByDuration(Duration.parse(text.substring(BY_DURATION.length())));
         };
+    }
+
+    @Override
+    public boolean hasOffsetReset(String groupId) {
+        return image.get()
+                .configs()
+                .overrides(new ConfigResource(ConfigResource.Type.GROUP, groupId))
+                .containsKey(GroupConfigKeys.SHARE_AUTO_OFFSET_RESET.name());
+    }
+
+    @Override
+    public MoldauVersion level() {
+        return image.get().features().moldauVersion();
     }
 
     @Override

@@ -1,0 +1,103 @@
+package io.moldau.broker;
+
+import static io.moldau.broker.QueueCluster.HEADERS;
+import static io.moldau.wire.record.QueueHeaders.DELIVER_AT;
+import static org.apache.kafka.common.config.ConfigResource.Type.GROUP;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.broker.share.QueueFigures;
+import io.moldau.common.TopicPartition;
+import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Where a work queue begins, and where it continues after an unclean election.
+@RunsIn(Part.CI)
+class QueueStartTest {
+    private static final String JOBS = "jobs";
+
+    @TempDir
+    private Path directory;
+
+    @ParameterizedTest
+    @CsvSource({"false, 2", "true, 0"})
+    void aNewQueueGetsWhatIsNotDueYetUnlessLatestIsSet(boolean latest, long delayed) throws Exception {
+        try (var it = new QueueCluster(directory, 1)) {
+            it.create(JOBS, List.of(1), Map.of(HEADERS, "true"));
+            if (latest) {
+                it.set(GROUP, JOBS, "share.auto.offset.reset", "latest");
+            }
+            it.send(JOBS, "old");
+            it.send(JOBS, 0, List.of("a", "b"), 0, Map.of(DELIVER_AT, System.currentTimeMillis() + 3_600_000));
+            it.send(JOBS, 0, List.of("overdue"), 0, Map.of(DELIVER_AT, 1L));
+            it.send(JOBS, "old");
+
+            assertThat(figures(it).delayed()).isEqualTo(delayed);
+            it.send(JOBS, "new");
+            it.assertDelivers(JOBS, List.of("new"));
+
+            it.nodes.stop(1);
+            it.nodes.start();
+            assertThat(figures(it).delayed()).isEqualTo(delayed);
+            it.send(JOBS, "newer");
+            it.assertDelivers(JOBS, List.of("newer"));
+        }
+    }
+
+    private static QueueFigures figures(QueueCluster it) {
+        try (var worker = it.worker(JOBS)) {
+            Await.until("the loaded queue", () -> {
+                assertThat(worker.poll(Duration.ofMillis(50))).isEmpty();
+                return loaded(it).isPresent();
+            });
+            return loaded(it).orElseThrow();
+        }
+    }
+
+    private static Optional<QueueFigures> loaded(QueueCluster it) {
+        var sessions = Objects.requireNonNull(it.nodes.node(1).view().broker()).shareSessions();
+        return sessions.partitions().queueFigures(1).stream()
+                .filter(QueueFigures::complete)
+                .findAny();
+    }
+
+    @Test
+    void jobsThatGetFinishedOffsetsAfterAnUncleanElectionAreDelivered() throws Exception {
+        try (var it = QueueCluster.withOneCoordinator(directory, 3)) {
+            it.create(
+                    JOBS,
+                    List.of(2, 3),
+                    Map.of(HEADERS, "true", "min.insync.replicas", "1", "unclean.leader.election.enable", "true"));
+            it.begin(JOBS);
+            it.nodes.stop(3);
+            it.send(JOBS, "lost-1", "lost-2");
+            it.assertDelivers(JOBS, List.of("lost-1", "lost-2"));
+            it.nodes.stop(2);
+            // The coordinator has idle queues loaded 10 s after its start.
+            it.nodes.stop(1);
+            it.nodes.begin(1);
+            it.nodes.begin(3);
+
+            it.send(JOBS, "new-1", "new-2", "new-3");
+
+            assertThat(Objects.requireNonNull(it.nodes.node(3).logDirs().get(new TopicPartition(JOBS, 0)))
+                            .logEndOffset())
+                    .isEqualTo(4);
+            it.assertDelivers(JOBS, List.of("new-1", "new-2", "new-3"));
+            it.nodes.stop(3);
+            it.nodes.begin(3);
+            it.send(JOBS, "last");
+            it.assertDelivers(JOBS, List.of("last"));
+        }
+    }
+}
