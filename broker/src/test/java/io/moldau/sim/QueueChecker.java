@@ -1,7 +1,6 @@
 package io.moldau.sim;
 
 import io.moldau.broker.share.QueueFigures;
-import io.moldau.broker.share.ShareCounters;
 import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
 import io.moldau.metadata.partition.PartitionRegistration;
@@ -17,7 +16,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,9 +42,6 @@ final class QueueChecker {
     private final BrokerClocks clocks;
     private final Map<TopicPartition, QueueHistory> partitions = new HashMap<>();
     private final Map<Position, Letter> writtenLetters = new HashMap<>();
-
-    /// Also those of processes that have ended.
-    private final Set<ShareCounters> counters = new HashSet<>();
 
     private int committedLetters;
 
@@ -120,7 +115,6 @@ final class QueueChecker {
                         writtenLetters.get(new Position(committedLetters, history.epoch(committedLetters)))));
             }
         } else if (!Checks.isInternal(id)) {
-            counters.add(broker.view().shareSessions().partitions().counters());
             of(id).look(clocks.nowMs());
         }
     }
@@ -145,11 +139,6 @@ final class QueueChecker {
         }
         cluster.log().note(null, "dead letter " + letter.cause(), letter.from(), offset);
         records.addLetter(offset, letter.cause());
-    }
-
-    /// A broker gives a letter up after five attempts, and counts it.
-    private long lostLetters() {
-        return counters.stream().mapToLong(ShareCounters::lettersLost).sum();
     }
 
     // ---- members
@@ -251,8 +240,7 @@ final class QueueChecker {
 
     private boolean mayHaveEnded(QueueHistory records, int offset) {
         return WorkQueues.isFiltered(seed, WorkQueues.sequence(records.content(offset)))
-                || !possibleEnds(records, offset).isEmpty()
-                || lostLetters() > 0;
+                || !possibleEnds(records, offset).isEmpty();
     }
 
     // ---- the end
@@ -307,8 +295,6 @@ final class QueueChecker {
             return "the work queue on " + id.topicPartition() + " is not empty: " + figures;
         }
         QueueHistory records = of(id);
-        long lost = lostLetters();
-        long withoutLetter = 0;
         var recordsByEnds = new HashMap<Set<End>, Long>();
         for (int offset = 0; offset < records.size(); offset++) {
             long content = records.content(offset);
@@ -319,20 +305,14 @@ final class QueueChecker {
             String what = id.topicPartition() + " at " + offset;
             List<Cause> letters = records.letters(offset);
             Set<End> ends = possibleEnds(records, offset);
-            if (ends.isEmpty() && ++withoutLetter > lost) {
+            if (ends.isEmpty()) {
                 return what + " has ended without an acceptance or its dead letter; it has " + letters;
             }
             if (cluster.scenario().level() == 0
                     && letters.size() + (records.confirmedAccepted.get(offset) ? 1 : 0) > 1) {
                 return what + " has ended twice without any fault; it has the dead letters " + letters;
             }
-            if (lost > 0 && !records.confirmedAccepted.get(offset)) {
-                ends.addAll(records.confirmedRejected.get(offset) ? Set.of(End.DEAD) : Set.of(End.DEAD, End.EXPIRED));
-            }
             recordsByEnds.merge(ends, 1L, Long::sum);
-        }
-        if (lost > 0) {
-            cluster.log().note(null, "dead letters lost", "", lost);
         }
         return isCounted(recordsByEnds, Set.of(End.DEAD), figures.dead())
                         && isCounted(recordsByEnds, Set.of(End.EXPIRED), figures.expired())
