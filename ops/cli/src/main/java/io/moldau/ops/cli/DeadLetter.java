@@ -77,7 +77,9 @@ record DeadLetter(
             return found.leaderEpoch().get() == leaderEpoch ? null : "the record there is of another leader epoch";
         }
         // Only as a last resort, because a producer's clock may be ahead of the broker's.
-        return found.timestamp() > timestampMs ? "the record there is newer than the dead letter" : null;
+        return topicId.isEmpty() && found.timestamp() > timestampMs
+                ? "the record there is newer than the dead letter"
+                : null;
     }
 
     /// The record to publish: due at once, and for this group alone.
