@@ -8,8 +8,12 @@ final class BackupCatalog {
             "Backups",
             gauge("moldau_backup_last_cut_age_seconds", "Age of the newest restorable cut; absent before the first."),
             gauge("moldau_backup_interval_seconds", "The configured time between backups; 0 if they are on demand."),
-            gauge("moldau_backup_failing", "1 if the last backup failed, or the running one is retrying."),
-            gauge("moldau_backup_missed_offsets", "Offsets that were written and deleted between the last two cuts."),
+            gauge(
+                    "moldau_backup_failing",
+                    "1 from a failed attempt or an incomplete cut until a complete cut is stored."),
+            gauge(
+                    "moldau_backup_missed_offsets",
+                    "Offsets that were deleted without a copy since the cut before the newest."),
             gauge(
                     "moldau_backup_restore_unfinished",
                     "1 from the start of a restore until `backup restore --finish`."));

@@ -40,7 +40,7 @@ final class QueueCatalog {
             "Records that work queues skipped for their filter, or because they are for another group.");
     static final MetricDefinition DELETED = counter(
             "moldau_share_records_deleted_total",
-            "Unfinished records that a work queue had read, and that retention or compaction deleted.");
+            "Unfinished records that a work queue had read, and that were then deleted or corrupted.");
     static final MetricDefinition READ_FAILURES =
             counter("moldau_share_read_failures_total", "Failed attempts of work queues to read their next records.");
     static final MetricDefinition STANDBY = gauge(
