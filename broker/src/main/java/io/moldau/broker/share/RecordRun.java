@@ -68,4 +68,10 @@ record RecordRun(
                 && Objects.equals(lock, other.lock)
                 && Objects.equals(change, other.change);
     }
+
+    /// From the stored state. Records that Apache Kafka was archiving still need their dead letters.
+    static RecordRun restored(long first, long last, byte state, int deliveryCount) {
+        int count = state == RecordState.ARCHIVING_ID ? RejectionMark.set(deliveryCount) : deliveryCount;
+        return settled(first, last, RecordState.restored(state), count);
+    }
 }

@@ -12,7 +12,7 @@ enum RecordState {
     ARCHIVED(4);
 
     /// What Apache Kafka stores while it writes a record's dead letter (KIP-1191).
-    private static final byte ARCHIVING_ID = 3;
+    static final byte ARCHIVING_ID = 3;
 
     private final byte id;
 
@@ -30,7 +30,7 @@ enum RecordState {
         if (id == ACKNOWLEDGED.id) {
             return ACKNOWLEDGED;
         }
-        return id == ARCHIVED.id || id == ARCHIVING_ID ? ARCHIVED : AVAILABLE;
+        return id == ARCHIVED.id ? ARCHIVED : AVAILABLE;
     }
 
     /// Whether nothing can change it any more.

@@ -95,11 +95,8 @@ final class StoredState {
     private static Loaded found(ReadShareGroupStateResponseData.PartitionResult it) {
         var runs = new ArrayList<RecordRun>();
         for (var batch : it.stateBatches()) {
-            runs.add(RecordRun.settled(
-                    batch.firstOffset(),
-                    batch.lastOffset(),
-                    RecordState.restored(batch.deliveryState()),
-                    batch.deliveryCount()));
+            runs.add(RecordRun.restored(
+                    batch.firstOffset(), batch.lastOffset(), batch.deliveryState(), batch.deliveryCount()));
         }
         try {
             QueueState queue = QueueState.decode(QueueTag.of(it.unknownTaggedFields()));

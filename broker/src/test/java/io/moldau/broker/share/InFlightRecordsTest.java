@@ -252,9 +252,22 @@ class InFlightRecordsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, AVAILABLE", "1, AVAILABLE", "2, ACKNOWLEDGED", "3, ARCHIVED", "4, ARCHIVED"})
+    @CsvSource({"0, AVAILABLE", "1, AVAILABLE", "2, ACKNOWLEDGED", "3, AVAILABLE", "4, ARCHIVED"})
     void everyStateThatKafkaStoresIsUnderstood(byte id, RecordState state) {
         assertThat(RecordState.restored(id)).isEqualTo(state);
+    }
+
+    @Test
+    void recordsThatKafkaWasArchivingGetTheirDeadLetters() {
+        var adopted = InFlightRecords.restored(0, List.of(RecordRun.restored(0, 1, (byte) 3, 2)), 0, 5);
+        adopted.lockExhausted(5, new RecordRun.Lock("", 0));
+
+        assertThat(adopted.release("", new InFlightRecords.UnlockTerms(5, true), 0)
+                        .dead())
+                .isNotNull()
+                .extracting(InFlightRecords.Verdict.Accepted::dead)
+                .isEqualTo(List.of(new DeadRecords(0, 1, 2, true)));
+        assertThat(adopted.nextOffset()).isEqualTo(2);
     }
 
     // --- beside a list of records ---
