@@ -3,30 +3,26 @@ package io.moldau.broker.share;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
-import io.moldau.common.OffsetAndEpoch;
-import io.moldau.log.epoch.LeaderEpochHistory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// What a work queue stores beside Kafka's state of a share partition, in the same record.
 ///
-/// The bytes are a version (1), the sequence (8), in version 2 the writer's position (12), and varints in the order of
+/// The bytes are a version (1), the sequence (8), in version 2 the writer's position, and varints in the order of
 /// the other fields.
 ///
 /// @param sequence rises with each write, so that the coordinator ignores a late one
 /// @param delays null unless the group follows due times
-/// @param writtenAt the high watermark and epoch of the leader that stored it; null below level 9
+/// @param writtenAt null below level 9
 record QueueState(
         long sequence,
         long dead,
         long expired,
         @Nullable Delays delays,
-        @Nullable OffsetAndEpoch writtenAt) {
+        @Nullable WriterPosition writtenAt) {
 
     static final QueueState NONE = new QueueState(0, 0, 0, null);
 
@@ -74,22 +70,18 @@ record QueueState(
     }
 
     /// Turns the result of [#encode] into version 2.
-    static ByteString withPosition(ByteString encoded, OffsetAndEpoch writtenAt) {
-        var header =
-                ByteBuffer.allocate(SEQUENCE_END + Long.BYTES + Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN);
-        encoded.substring(0, SEQUENCE_END).copyTo(header);
-        header.put(0, VERSION_WITH_POSITION).putLong(writtenAt.offset()).putInt(writtenAt.leaderEpoch());
-        return ByteString.copyFrom(header.flip()).concat(encoded.substring(SEQUENCE_END));
-    }
-
-    /// Up to where the log has the records that this state is about. After an unclean election, later offsets may
-    /// already belong to new records.
-    long validEnd(LeaderEpochHistory epochs, long logEnd) {
-        if (writtenAt == null) {
-            return logEnd;
+    static ByteString withPosition(ByteString encoded, WriterPosition writtenAt) {
+        ByteString.Output header = ByteString.newOutput();
+        CodedOutputStream out = CodedOutputStream.newInstance(header, 128);
+        try {
+            out.writeRawByte(VERSION_WITH_POSITION);
+            out.writeRawBytes(encoded.substring(1, SEQUENCE_END));
+            writtenAt.write(out);
+            out.flush();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        long epochEnd = epochs.endOffsetFor(writtenAt.leaderEpoch(), logEnd).offset();
-        return epochEnd >= 0 && epochEnd < writtenAt.offset() ? Math.min(epochEnd, logEnd) : logEnd;
+        return header.toByteString().concat(encoded.substring(SEQUENCE_END));
     }
 
     /// @throws IOException if the bytes are corrupt or of a newer release
@@ -104,7 +96,7 @@ record QueueState(
                     "it has format version " + version + ", and this release reads up to " + VERSION_WITH_POSITION);
         }
         long sequence = in.readFixed64();
-        OffsetAndEpoch writtenAt = version == VERSION ? null : new OffsetAndEpoch(in.readFixed64(), in.readFixed32());
+        WriterPosition writtenAt = version == VERSION ? null : WriterPosition.read(in);
         long dead = in.readUInt64();
         long expired = in.readUInt64();
         if (in.isAtEnd()) {

@@ -18,6 +18,7 @@ import io.moldau.common.time.Time;
 import io.moldau.common.time.Timer;
 import io.moldau.common.time.TimerTask;
 import io.moldau.log.BatchReader;
+import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.log.scrub.Damage;
 import io.moldau.log.storage.StorageException;
 import io.moldau.wire.protocol.MalformedMessageException;
@@ -122,6 +123,7 @@ public final class SharePartition implements PartitionWatcher {
     /// What it was loaded with, and the last revision of all settings that had the same.
     private volatile QueueSettings queueSettings = QueueSettings.NONE;
 
+    private volatile LeaderEpochHistory recentEpochs = LeaderEpochHistory.EMPTY;
     private volatile boolean readsCommitted;
     private volatile @Nullable Object revision;
 
@@ -249,8 +251,7 @@ public final class SharePartition implements PartitionWatcher {
         if (before == null || before == now) {
             return;
         }
-        QueueSettings wanted = services.settings()
-                .queue(key.groupId(), partition.topicPartition().topic());
+        QueueSettings wanted = wantedSettings();
         // A work queue has read ahead with its isolation level.
         boolean same = queue == null
                 ? wanted.isPlain()
@@ -264,6 +265,11 @@ public final class SharePartition implements PartitionWatcher {
         }
         // The caller may hold a session's monitor.
         services.background().execute(this::endIfUnused);
+    }
+
+    private QueueSettings wantedSettings() {
+        return services.settings()
+                .queue(key.groupId(), partition.topicPartition().topic());
     }
 
     boolean isOver() {
@@ -366,8 +372,9 @@ public final class SharePartition implements PartitionWatcher {
     private void loaded(StoredState.Loaded state) {
         switch (state) {
             case StoredState.Loaded.Found found
-            when found.startOffset() >= 0 && found.queue().sequence() == 0 ->
-                begin(found, partition.logEndOffset(), /* isNew= */ false);
+            when found.startOffset() >= 0
+                    && found.queue().sequence() == 0
+                    && wantedSettings().isPlain() -> begin(found, partition.logEndOffset(), /* isNew= */ false);
             // That may read the disk, and a standby may have many records to catch up with.
             case StoredState.Loaded.Found found -> services.background().execute(() -> beginFromLog(found));
             case StoredState.Loaded.Later later -> loadLater(later.reason());
@@ -394,7 +401,11 @@ public final class SharePartition implements PartitionWatcher {
                             partition,
                             services.time().milliseconds())
                     : found;
-            validEnd = state.queue().validEnd(partition.log().leaderEpochs(), partition.logEndOffset());
+            long logEnd = partition.logEndOffset();
+            LeaderEpochHistory epochs = partition.log().leaderEpochs();
+            WriterPosition writer = state.queue().writtenAt();
+            validEnd = writer == null ? logEnd : writer.validEnd(epochs, logEnd);
+            recentEpochs = WriterPosition.recent(epochs, leaderEpoch, logEnd);
         } catch (ApiException | StorageException e) {
             loadLater(String.valueOf(e.getMessage()));
             return;
@@ -422,12 +433,11 @@ public final class SharePartition implements PartitionWatcher {
         }
     }
 
-    /// @param validEnd see [QueueState#validEnd]
+    /// @param validEnd see [WriterPosition#validEnd]
     private void begin(StoredState.Loaded.Found found, long validEnd, boolean isNew) {
         int deliveryLimit = services.settings().deliveryCountLimit(key.groupId());
         Object seen = services.settings().revision();
-        QueueSettings wanted = services.settings()
-                .queue(key.groupId(), partition.topicPartition().topic());
+        QueueSettings wanted = wantedSettings();
         readsCommitted = services.settings().isReadCommitted(key.groupId());
         long logStart = partition.logStartOffset();
         boolean isPlain = wanted.isPlain() && found.queue().delays() == null;
@@ -500,7 +510,7 @@ public final class SharePartition implements PartitionWatcher {
                             now.stream().flatMap(it -> it.spans().stream()).toList());
         }
         boolean withPosition = queue != null && services.settings().level().isAtLeast(MoldauVersion.LEVEL_9);
-        stored.write(snapshot, withPosition ? partition.highWatermark() : -1)
+        stored.write(snapshot, withPosition ? new WriterPosition(partition.highWatermark(), recentEpochs) : null)
                 .thenAccept(answer -> written(now, answer));
     }
 

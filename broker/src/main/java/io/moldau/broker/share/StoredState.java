@@ -2,7 +2,6 @@ package io.moldau.broker.share;
 
 import io.moldau.broker.share.SharePartition.Answer;
 import io.moldau.common.Errors;
-import io.moldau.common.OffsetAndEpoch;
 import io.moldau.wire.message.ReadShareGroupStateRequestData;
 import io.moldau.wire.message.ReadShareGroupStateResponseData;
 import io.moldau.wire.message.WriteShareGroupStateRequestData;
@@ -109,8 +108,8 @@ final class StoredState {
         }
     }
 
-    /// @param highWatermark stored with a work queue's state; -1 for none
-    CompletableFuture<Answer> write(InFlightRecords.Snapshot snapshot, long highWatermark) {
+    /// @param position stored with a work queue's state; null for none
+    CompletableFuture<Answer> write(InFlightRecords.Snapshot snapshot, @Nullable WriterPosition position) {
         var batches = new ArrayList<WriteShareGroupStateRequestData.StateBatch>();
         for (RecordRun run : snapshot.runs()) {
             batches.add(new WriteShareGroupStateRequestData.StateBatch()
@@ -128,9 +127,7 @@ final class StoredState {
                 .setStateBatches(batches);
         if (!snapshot.queue().isEmpty()) {
             QueueTag.put(
-                    highWatermark < 0
-                            ? snapshot.queue()
-                            : QueueState.withPosition(snapshot.queue(), new OffsetAndEpoch(highWatermark, leaderEpoch)),
+                    position == null ? snapshot.queue() : QueueState.withPosition(snapshot.queue(), position),
                     data::addUnknownTaggedField);
             terms.put(data::addUnknownTaggedField);
         }

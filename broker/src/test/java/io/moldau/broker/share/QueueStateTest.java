@@ -3,9 +3,9 @@ package io.moldau.broker.share;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.moldau.common.OffsetAndEpoch;
 import io.moldau.log.epoch.LeaderEpochHistory;
 import java.io.IOException;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -15,8 +15,8 @@ class QueueStateTest {
     @Test
     void bothVersionsKeepTheirBytes() throws IOException {
         var first = ByteString.fromHex("01" + "0700000000000000" + "0203");
-        var second = ByteString.fromHex("02" + "0700000000000000" + "6400000000000000" + "05000000" + "0203");
-        var position = new OffsetAndEpoch(100, 5);
+        var second = ByteString.fromHex("02" + "0700000000000000" + "64" + "02" + "0100" + "0514" + "0203");
+        var position = new WriterPosition(100, history("1@0 5@20"));
 
         assertThat(new QueueState(7, 2, 3, null).encode()).isEqualTo(first);
         assertThat(QueueState.withPosition(first, position)).isEqualTo(second);
@@ -26,18 +26,26 @@ class QueueStateTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({
-        "the same leader, 6, 90, 100",
-        "a clean election, 3, 50, 100",
-        "an unclean election, 3, 60, 50",
-        "an epoch without records, 4, 50, 100",
-        "an epoch that the new leader missed, 4, 70, 50",
-        "an epoch that retention has deleted, 1, 10, 100",
-        "an epoch that the log does not know yet, 7, 100, 100"
+        "the same leader,                     3@20 6@50,      90,  100",
+        "a clean election,                    3@20,           50,  100",
+        "an unclean election,                 3@20,           60,  50",
+        "an epoch without records,            3@20 4@50,      50,  100",
+        "an epoch that the new leader missed, 3@20 4@60,      70,  50",
+        "a second unclean election,           3@20 4@30 5@35, 40,  30",
+        "no epoch of the one in the other,    2@10 4@25,      40,  20",
+        "an epoch that retention has deleted, 1@0,            10,  100",
+        "an epoch that the log lacks so far,  6@50 7@100,     100, 100"
     })
-    void theStateIsValidUpToWhereTheLogDiverges(String name, int epoch, long highWatermark, long expected) {
-        var epochs = LeaderEpochHistory.EMPTY.assign(3, 20).assign(6, 50);
-        var state = new QueueState(1, 0, 0, null, new OffsetAndEpoch(highWatermark, epoch));
+    void theStateIsValidUpToWhereTheLogDiverges(String name, String epochs, long highWatermark, long expected) {
+        var writer = new WriterPosition(highWatermark, history(epochs));
 
-        assertThat(state.validEnd(epochs, 100)).as(name).isEqualTo(expected);
+        assertThat(writer.validEnd(history("2@10 3@20 6@50"), 100)).as(name).isEqualTo(expected);
+    }
+
+    private static LeaderEpochHistory history(String text) {
+        return LeaderEpochHistory.of(Stream.of(text.split(" "))
+                .map(it -> it.split("@"))
+                .map(it -> new LeaderEpochHistory.Entry(Integer.parseInt(it[0]), Long.parseLong(it[1])))
+                .toList());
     }
 }
