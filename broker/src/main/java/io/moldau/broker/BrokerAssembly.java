@@ -107,7 +107,8 @@ public final class BrokerAssembly {
 
         this.queues = new QueueStatusComponent(
                 node, replicas.partitions(), shareDelivery.sessions().partitions(), shareState.coordinator());
-        this.holds = new QueueHolds(node, logs, replicas.partitions(), shareState.coordinator());
+        this.holds = new QueueHolds(
+                node, logs, replicas.partitions(), shareDelivery.sessions().partitions(), shareState.coordinator());
         this.backup = new BackupComponent(
                 node, stores.backup(), replicas.partitions(), logs.cleaner(), transactions.log(), epoch);
         this.components = List.of(

@@ -61,6 +61,9 @@ class QueueRetentionTest {
             }
             it.create("plain", REPLICAS, Map.of("retention.bytes", "1"));
             it.begin("plain");
+            it.create("expiring", REPLICAS, Map.of("retention.bytes", "1"));
+            it.begin("expiring");
+            it.set(GROUP, "expiring", "moldau.share.ttl.ms", "1");
             it.set(GROUP, "grown", "share.auto.offset.reset", "latest");
             it.admin
                     .createPartitions(Map.of("grown", NewPartitions.increaseTo(2, List.of(REPLICAS))))
@@ -72,8 +75,10 @@ class QueueRetentionTest {
                 it.send(topic, indexOf(topic), JOBS, JOB_BYTES, Map.of());
             }
             it.send("plain", 0, JOBS, JOB_BYTES, Map.of());
+            it.send("expiring", 0, JOBS, JOB_BYTES, Map.of());
 
             Await.until("retention beside a plain share group", () -> isReduced(it, "plain"));
+            Await.until("expiry in a group that became a queue while idle", () -> isReduced(it, "expiring"));
             Await.until("the leader's hazards", () -> held(it, 1).equals(queues.keySet()));
             Await.until("the follower's, without the tier", () -> held(it, 2).size() == queues.size() - 1);
             for (int id : REPLICAS) {

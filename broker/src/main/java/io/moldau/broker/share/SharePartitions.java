@@ -112,12 +112,20 @@ public final class SharePartitions implements AutoCloseable {
             return;
         }
         var key = key(groupId, partition);
-        standbys.keep(key, partition, () -> {
-            var _ = inspect(groupId, partition).whenComplete((_, failure) -> {
-                if (failure != null) {
-                    LOG.debug("A standby's work queue is loaded by its next fetch key={}", key, failure);
-                }
-            });
+        standbys.keep(key, partition, () -> load(groupId, partition));
+    }
+
+    /// Loads a work queue in a partition that this node leads, unless it is loaded.
+    public void load(String groupId, Partition partition) {
+        var key = key(groupId, partition);
+        SharePartition loaded = all.get(key);
+        if (loaded != null && loaded.isCurrent() && loaded.queue() != null) {
+            return;
+        }
+        var _ = inspect(groupId, partition).whenComplete((_, failure) -> {
+            if (failure != null) {
+                LOG.debug("A work queue is loaded by its next fetch key={}", key, failure);
+            }
         });
     }
 

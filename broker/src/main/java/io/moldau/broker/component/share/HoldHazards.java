@@ -47,6 +47,7 @@ final class HoldHazards {
                         + " Bring all partitions of __share_group_state online, with leaders that this broker can reach."
                 : cause + "the unfinished records of the work queue '" + subject + "'. Disk use grows, and producers"
                         + " are rejected while disk space is low. Check 'moldau queue status', and run the group's"
-                        + " consumers or raise the retention. If the group is no longer needed, delete it.";
+                        + " consumers or raise the retention. If the group is no longer needed, delete it. If it no"
+                        + " longer reads a topic, stop its consumers and run 'kafka-share-groups.sh --delete-offsets' for that topic.";
     }
 }

@@ -11,6 +11,7 @@ import io.moldau.broker.peer.BrokerLinks;
 import io.moldau.broker.replica.HostedPartition;
 import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.PartitionRegistry;
+import io.moldau.broker.share.SharePartitions;
 import io.moldau.common.MoldauVersion;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.RemovalGate;
@@ -51,6 +52,7 @@ public final class QueueHolds implements RemovalGate {
     private final NodeContext node;
     private final LogDirs logs;
     private final PartitionRegistry partitions;
+    private final SharePartitions shares;
     private final ShareStartsService service;
     private final BrokerLinks links;
     private final HoldHazards hazards;
@@ -63,10 +65,16 @@ public final class QueueHolds implements RemovalGate {
     /// Owned by the maintenance thread.
     private CompletableFuture<?> round = CompletableFuture.completedFuture(null);
 
-    public QueueHolds(NodeContext node, LogDirs logs, PartitionRegistry partitions, ShareCoordinator coordinator) {
+    public QueueHolds(
+            NodeContext node,
+            LogDirs logs,
+            PartitionRegistry partitions,
+            SharePartitions shares,
+            ShareCoordinator coordinator) {
         this.node = node;
         this.logs = logs;
         this.partitions = partitions;
+        this.shares = shares;
         this.service = new ShareStartsService(coordinator, node.background());
         this.links = QueueStatusComponent.links(node, "queue-holds");
         this.hazards = new HoldHazards(node.hazards());
@@ -218,6 +226,19 @@ public final class QueueHolds implements RemovalGate {
             if (removal.kind() == Kind.RETENTION) {
                 logs.maintenance().requestRetention(removal.log());
             }
+            if (verdict instanceof Verdict.Known known) {
+                known.groups().stream()
+                        .filter(group -> starts.hasState(group, removal.target()))
+                        .forEach(group -> load(group, removal.log()));
+            }
+        }
+    }
+
+    /// Records expire only in a loaded queue. After an offset reset or new settings, nothing else loads an idle one.
+    private void load(String groupId, PartitionLog log) {
+        if (partitions.get(log.topicPartition()) instanceof HostedPartition.Online(Partition partition)
+                && partition.isLeader()) {
+            node.background().execute(() -> shares.load(groupId, partition));
         }
     }
 }

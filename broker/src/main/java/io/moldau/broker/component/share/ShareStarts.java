@@ -85,6 +85,11 @@ final class ShareStarts {
         return new Verdict.Known(starts.values().stream().reduce(wantedEnd, Math::min), starts.navigableKeySet());
     }
 
+    /// Whether the group's state can be loaded.
+    boolean hasState(String groupId, Target target) {
+        return offsets.getOrDefault(target, Map.of()).containsKey(groupId);
+    }
+
     private boolean isMissing(String groupId, Target target) {
         return missingShards.contains(
                 new SharePartitionKey(groupId, target.topicId(), target.partition()).statePartition(shardCount));
