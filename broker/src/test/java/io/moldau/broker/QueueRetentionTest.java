@@ -111,6 +111,31 @@ class QueueRetentionTest {
         assertThat(space.refusal("tiered")).isNull();
     }
 
+    @Test
+    void aDeadLetterIsWrittenToAFullDiskAndReleasesRetention(@TempDir Path directory) throws Exception {
+        try (var it = new QueueCluster(directory, 1)) {
+            it.create("dlq.jobs", List.of(1), Map.of("errors.deadletterqueue.group.enable", "true"));
+            it.create("jobs", List.of(1), Map.of(HEADERS, "true", "retention.bytes", "1"));
+            it.set(GROUP, "jobs", "errors.deadletterqueue.topic.name", "dlq.jobs");
+            it.set(GROUP, "jobs", "moldau.share.expired.deadletter.enable", "true");
+            it.begin("jobs");
+            it.send("jobs", 0, JOBS, JOB_BYTES, Map.of());
+            var space = partition(it, 1, "jobs").log().space();
+            it.set(BROKER, "", "moldau.storage.short.bytes", Long.toString(1L << 50));
+            it.set(
+                    BROKER,
+                    "",
+                    "moldau.storage.full.bytes",
+                    Long.toString(2 * directory.toFile().getUsableSpace()));
+            Await.until("the full disk", () -> space.refusal("other") != null);
+
+            it.set(GROUP, "jobs", "moldau.share.ttl.ms", "1");
+
+            Await.until("retention", () -> isReduced(partition(it, 1, "jobs")));
+            Await.until("all dead letters", () -> partition(it, 1, "dlq.jobs").logEndOffset() >= JOBS.size());
+        }
+    }
+
     private static int indexOf(String topic) {
         return topic.equals("grown") ? 1 : 0;
     }

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,6 +72,7 @@ public final class DirectorySpace {
     private final TemporaryBytes temporaryBytes = new TemporaryBytes();
 
     private volatile Set<String> heldByQueues = Set.of();
+    private volatile Predicate<String> deadLetterTopics = _ -> false;
 
     /// Written under this object's lock.
     private volatile State state = UNKNOWN;
@@ -187,9 +189,18 @@ public final class DirectorySpace {
         State now = state;
         return switch (now.level()) {
             case AMPLE -> null;
-            case SHORT -> now.overBudget().contains(topic) ? overBudget(topic, now) : heldByQueue(topic, now);
-            case FULL -> full(now);
+            case SHORT -> refusalWhileShort(topic, now);
+            case FULL -> !isNearReserve() && deadLetterTopics.test(topic) ? refusalWhileShort(topic, now) : full(now);
         };
+    }
+
+    private @Nullable String refusalWhileShort(String topic, State now) {
+        return now.overBudget().contains(topic) ? overBudget(topic, now) : heldByQueue(topic, now);
+    }
+
+    /// These topics accept records for as long as followers do, since retention can be waiting for a dead letter.
+    public void preferDeadLetters(Predicate<String> topics) {
+        deadLetterTopics = topics;
     }
 
     /// Why a coordinator's records are rejected; null if their space is claimed.
@@ -210,7 +221,7 @@ public final class DirectorySpace {
                 ? "Topic '" + topic
                         + "' keeps a work queue's unfinished records beyond its retention while log directory '"
                         + path + "' is low on disk space (" + mib(now.usableBytes())
-                        + " free). Run or delete the group that 'moldau doctor' names, or free disk space;"
+                        + " free). Run or delete the group that 'moldau doctor' names, raise the retention, or free disk space;"
                         + " writes resume automatically."
                 : null;
     }

@@ -21,7 +21,7 @@ public record MaintenanceComponent(NodeContext node, LogDirs logs, QueueHolds ho
         int timeoutMs = node.config().get(NetworkKeys.REQUEST_TIMEOUT_MS);
         var points = new CompactionPoints(
                 node.nodeId(), logs, node::image, node.partitionClient("compaction", timeoutMs)::compactedUpTo);
-        logs.limitRemovals(holds);
+        holds.start();
         logs.cleaner().waitForReplicas(points::ofOtherReplicas);
         var cleaners = node.closings()
                 .opened(

@@ -13,6 +13,7 @@ import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.PartitionRegistry;
 import io.moldau.broker.share.SharePartitions;
 import io.moldau.common.MoldauVersion;
+import io.moldau.common.hazard.Hazard;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.RemovalGate;
 import io.moldau.log.dir.LogDirs;
@@ -55,7 +56,6 @@ public final class QueueHolds implements RemovalGate {
     private final SharePartitions shares;
     private final ShareStartsService service;
     private final BrokerLinks links;
-    private final HoldHazards hazards;
 
     // Guarded by this.
     private final RemovalPermits<Removal> permits = new RemovalPermits<>();
@@ -77,7 +77,13 @@ public final class QueueHolds implements RemovalGate {
         this.shares = shares;
         this.service = new ShareStartsService(coordinator, node.background());
         this.links = QueueStatusComponent.links(node, "queue-holds");
-        this.hazards = new HoldHazards(node.hazards());
+    }
+
+    /// Before retention or compaction first runs.
+    public void start() {
+        var deadLetters = new DynamicDeadLetterSettings(node.resolver(), node::image);
+        logs.spaces().forEach(space -> space.preferDeadLetters(deadLetters::accepts));
+        logs.limitRemovals(this);
     }
 
     public ShareStartsService service() {
@@ -151,9 +157,12 @@ public final class QueueHolds implements RemovalGate {
     }
 
     private void report(long nowNanos) {
-        hazards.update(permits.heldFor(RemovalPermits.GRACE_NANOS, nowNanos).entrySet().stream()
-                .map(it -> new HoldHazards.Hold(it.getKey().topic(), it.getValue()))
-                .toList());
+        node.hazards()
+                .replace(
+                        Hazard.RETENTION_HELD,
+                        HoldHazards.texts(permits.heldFor(RemovalPermits.GRACE_NANOS, nowNanos).entrySet().stream()
+                                .map(it -> new HoldHazards.Hold(it.getKey().topic(), it.getValue()))
+                                .toList()));
         // Without the grace period, in which a producer could fill the disk. A tier's records take no local space.
         var held = permits.heldFor(0, nowNanos);
         held.entrySet()

@@ -56,6 +56,16 @@ public final class Hazards {
         }
     }
 
+    /// Raises these, by subject, and clears all others of the kind.
+    public synchronized void replace(Hazard kind, Map<String, String> texts) {
+        for (String subject : List.copyOf(raised.getOrDefault(kind, Map.of()).keySet())) {
+            if (!texts.containsKey(subject)) {
+                clear(kind, subject);
+            }
+        }
+        texts.forEach((subject, text) -> raise(kind, subject, text));
+    }
+
     /// In the order of their kinds.
     public synchronized List<Raised> all() {
         List<Raised> all = new ArrayList<>();
