@@ -383,6 +383,15 @@ groups:
           summary: "{{ $labels.instance }} deleted records that a work queue had not finished"
           description: "The cause is DeleteRecords or corruption, or retention or compaction below level 9 of moldau.version."
           runbook_url: "ops/docs/operations.md#moldauqueuerecordsdeleted"
+      - alert: MoldauQueueStalled
+        expr: "moldau_hazards{kind=\"queue_stalled\"} > 0"
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has a work queue that is stalled at unreadable records"
+          description: "`moldau doctor` names the group, the offset and the cause."
+          runbook_url: "ops/docs/operations.md#moldauqueuestalled"
       - alert: MoldauRetentionHeld
         expr: "moldau_hazards{kind=\"retention_held\"} > 0"
         for: 5m

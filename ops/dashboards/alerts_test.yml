@@ -824,6 +824,28 @@ tests:
               description: "The cause is DeleteRecords or corruption, or retention or compaction below level 9 of moldau.version."
               runbook_url: "ops/docs/operations.md#moldauqueuerecordsdeleted"
   - interval: 30s
+    name: MoldauQueueStalled
+    input_series:
+      - series: "moldau_hazards{kind=\"queue_stalled\",instance=\"a:9644\"}"
+        values: "0x4 1x20"
+      - series: "moldau_hazards{kind=\"queue_stalled\",instance=\"b:9644\"}"
+        values: "0x24"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauQueueStalled
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauQueueStalled
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              kind: "queue_stalled"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 has a work queue that is stalled at unreadable records"
+              description: "`moldau doctor` names the group, the offset and the cause."
+              runbook_url: "ops/docs/operations.md#moldauqueuestalled"
+  - interval: 30s
     name: MoldauRetentionHeld
     input_series:
       - series: "moldau_hazards{kind=\"retention_held\",instance=\"a:9644\"}"

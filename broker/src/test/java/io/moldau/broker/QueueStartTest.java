@@ -7,9 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.share.QueueFigures;
 import io.moldau.common.TopicPartition;
+import io.moldau.common.hazard.Hazard;
 import io.moldau.testing.Await;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -51,6 +53,32 @@ class QueueStartTest {
             assertThat(figures(it).delayed()).isEqualTo(delayed);
             it.send(JOBS, "newer");
             it.assertDelivers(JOBS, List.of("newer"));
+        }
+    }
+
+    @Test
+    void aNewQueueThatWaitsForTheTierRaisesAHazard() throws Exception {
+        try (var it = new QueueCluster(directory, 1)) {
+            it.create(
+                    JOBS,
+                    List.of(1),
+                    Map.of(HEADERS, "true", "remote.storage.enable", "true", "local.retention.bytes", "1"));
+            it.send(JOBS, 0, List.of("a", "b"), 600_000, Map.of(DELIVER_AT, System.currentTimeMillis() + 3_600_000));
+            var log = Objects.requireNonNull(it.nodes.node(1).logDirs().get(new TopicPartition(JOBS, 0)));
+            Await.until("local deletion", () -> log.view().localLogStartOffset() > 0);
+            Path unmounted = Files.move(directory.resolve("store"), directory.resolve("unmounted"));
+            var hazards = it.nodes.hazards(1);
+
+            try (var worker = it.worker(JOBS)) {
+                Await.until(
+                        "the hazard",
+                        () -> worker.poll(Duration.ofMillis(50)).isEmpty() && hazards.count(Hazard.QUEUE_STALLED) == 1);
+            }
+
+            assertThat(hazards.all()).anyMatch(hazard -> hazard.text().contains("offset 0 of jobs-0"));
+            Files.move(unmounted, directory.resolve("store"));
+            assertThat(figures(it).delayed()).isEqualTo(2);
+            Await.until("no hazard", () -> hazards.count(Hazard.QUEUE_STALLED) == 0);
         }
     }
 

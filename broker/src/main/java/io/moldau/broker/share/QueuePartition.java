@@ -73,6 +73,8 @@ public final class QueuePartition {
     private final QueueReader reader;
     private final DuePrefetch prefetch;
     private final String groupId;
+    private final ReadStall scanStall = new ReadStall();
+    private final ReadStall rescanStall = new ReadStall();
 
     private boolean prefetching;
     private boolean stepping;
@@ -251,6 +253,7 @@ public final class QueuePartition {
             owner.standbys().closeIfMemoryIsShort();
         }
         RecordFacts.Scan scan = null;
+        String problem = null;
         long pauseNanos = FAILED_READ_NANOS;
         try {
             scan = again
@@ -258,13 +261,18 @@ public final class QueuePartition {
                     : reader.scan(from, end, most, isolation(), facts);
             pauseNanos = scan == null ? EMPTY_READ_NANOS : 0;
             lastFailure = null;
+            problem = scan == null && owner.partition().tier().isRemote(from)
+                    ? "tiered storage does not return it"
+                    : null;
         } catch (IOException | ApiException | MalformedMessageException e) {
-            failed(from, String.valueOf(e.getMessage()));
+            problem = String.valueOf(e.getMessage());
+            failed(from, problem);
         } finally {
             // The topic may have got its due times while these records were produced.
             owner.checkSettings();
             apply(scan, again, pauseNanos);
         }
+        (again ? rescanStall : scanStall).update(from, problem, shared.time().nanoseconds());
     }
 
     private void failed(long offset, String reason) {
@@ -322,6 +330,20 @@ public final class QueuePartition {
         }
         if (ready) {
             owner.tell(0);
+        }
+    }
+
+    /// Why it has not been able to read for some time; null if it has.
+    @Nullable
+    String stall() {
+        var partition = owner.partition().topicPartition();
+        long now = shared.time().nanoseconds();
+        synchronized (owner) {
+            Span rescan = intake.rescan();
+            String text = scanStall.describe(groupId, partition, intake.position(), now);
+            return text != null || rescan == null
+                    ? text
+                    : rescanStall.describe(groupId, partition, rescan.first(), now);
         }
     }
 

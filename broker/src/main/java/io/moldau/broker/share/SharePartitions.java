@@ -4,6 +4,8 @@ import io.moldau.broker.replica.Partition;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -141,6 +143,19 @@ public final class SharePartitions implements AutoCloseable {
                 .limit(most)
                 .flatMap(it -> Stream.ofNullable(it.queueFigures(false)))
                 .toList();
+    }
+
+    /// For each work queue that cannot read one of its partitions, the text of a hazard.
+    public Map<String, String> stalls() {
+        var byGroup = new TreeMap<String, String>();
+        all.forEach((key, share) -> {
+            QueuePartition queue = share.queue();
+            String text = queue == null ? null : queue.stall();
+            if (text != null) {
+                byGroup.putIfAbsent(key.groupId(), text);
+            }
+        });
+        return byGroup;
     }
 
     public int size() {

@@ -10,6 +10,7 @@ import io.moldau.broker.share.SharePartitions;
 import io.moldau.common.Errors;
 import io.moldau.common.MoldauVersion;
 import io.moldau.common.TopicPartition;
+import io.moldau.common.hazard.Hazard;
 import io.moldau.metadata.controller.op.QueueCalls;
 import io.moldau.metadata.message.QueueStatusRequest.Target;
 import io.moldau.metadata.message.QueueStatusResponse.Result;
@@ -64,6 +65,7 @@ public final class QueueStatusComponent implements Component {
     }
 
     private void round() {
+        node.hazards().replace(Hazard.QUEUE_STALLED, idle.shares().stalls());
         if (!node.image().features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_4)
                 || !inRound.compareAndSet(false, true)) {
             return;

@@ -45,7 +45,9 @@ public enum Hazard {
     /// Records of a share group stay unfinished because their dead letters cannot be written.
     DEAD_LETTERS_BLOCKED(false),
     /// Retention or compaction waits for a work queue, or for the share coordinator that knows of one.
-    RETENTION_HELD(false);
+    RETENTION_HELD(false),
+    /// A work queue cannot read its next records.
+    QUEUE_STALLED(false);
 
     /// A node describes each raised hazard as a read-only broker setting, `moldau.hazard.KIND.N`, so that a client
     /// finds the hazards of all brokers without knowing their admin listeners.
