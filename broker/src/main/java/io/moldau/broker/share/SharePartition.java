@@ -404,7 +404,10 @@ public final class SharePartition implements PartitionWatcher {
             long logEnd = partition.logEndOffset();
             LeaderEpochHistory epochs = partition.log().leaderEpochs();
             WriterPosition writer = state.queue().writtenAt();
-            validEnd = writer == null ? logEnd : writer.validEnd(epochs, logEnd);
+            // A group that has passed the position was plain in between, and did not update it.
+            validEnd = writer == null || state.startOffset() > writer.highWatermark()
+                    ? logEnd
+                    : writer.validEnd(epochs, logEnd);
             recentEpochs = WriterPosition.recent(epochs, leaderEpoch, logEnd);
         } catch (ApiException | StorageException e) {
             loadLater(String.valueOf(e.getMessage()));
