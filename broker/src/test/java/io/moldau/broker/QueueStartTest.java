@@ -6,11 +6,13 @@ import static org.apache.kafka.common.config.ConfigResource.Type.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.share.QueueFigures;
+import io.moldau.broker.share.SharePartitions;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.testing.Await;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Where a work queue begins, and where it continues after an unclean election.
+/// Where a work queue begins, where it continues after an unclean election, and how it reports that it cannot.
 @RunsIn(Part.CI)
 class QueueStartTest {
     private static final String JOBS = "jobs";
@@ -82,6 +84,39 @@ class QueueStartTest {
         }
     }
 
+    @Test
+    void aJobThatIsCorruptedAfterItWasScannedRaisesAHazardWithItsRemedy() throws Exception {
+        try (var it = QueueCluster.withOneCoordinator(directory, 2)) {
+            it.create(JOBS, List.of(1, 2), Map.of(HEADERS, "true", "min.insync.replicas", "1"));
+            it.begin(JOBS);
+            it.nodes.stop(2);
+            // The second one rolls the segment, so the first is not served from memory.
+            it.send(JOBS, 0, List.of("corrupt", "intact"), 600_000, Map.of());
+            Await.until("the scan", () -> shares(it).inFlight() == 2);
+            try (var file = new RandomAccessFile(
+                    directory.resolve("node-1/jobs-0/00000000000000000000.log").toFile(), "rw")) {
+                file.seek(1_000);
+                file.writeLong(-1);
+            }
+            var hazards = it.nodes.hazards(1);
+
+            try (var worker = it.worker(JOBS)) {
+                Await.until("the hazard", () -> {
+                    worker.poll(Duration.ofMillis(50));
+                    return hazards.count(Hazard.QUEUE_STALLED) == 1;
+                });
+            }
+
+            assertThat(hazards.all()).anyMatch(hazard -> hazard.text().contains("jobs -p 0 --before-offset 2 "));
+        }
+    }
+
+    private static SharePartitions shares(QueueCluster it) {
+        return Objects.requireNonNull(it.nodes.node(1).view().broker())
+                .shareSessions()
+                .partitions();
+    }
+
     private static QueueFigures figures(QueueCluster it) {
         try (var worker = it.worker(JOBS)) {
             Await.until("the loaded queue", () -> {
@@ -93,8 +128,7 @@ class QueueStartTest {
     }
 
     private static Optional<QueueFigures> loaded(QueueCluster it) {
-        var sessions = Objects.requireNonNull(it.nodes.node(1).view().broker()).shareSessions();
-        return sessions.partitions().queueFigures(1).stream()
+        return shares(it).queueFigures(1).stream()
                 .filter(QueueFigures::complete)
                 .findAny();
     }

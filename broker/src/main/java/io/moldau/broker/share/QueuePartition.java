@@ -75,6 +75,7 @@ public final class QueuePartition {
     private final String groupId;
     private final ReadStall scanStall = new ReadStall();
     private final ReadStall rescanStall = new ReadStall();
+    private final ReadStall deliveryStall = new ReadStall();
 
     private boolean prefetching;
     private boolean stepping;
@@ -143,6 +144,7 @@ public final class QueuePartition {
         List<AcquiredRecords> acquired;
         synchronized (owner) {
             acquired = records.sent(claim.taken, delivery, shared.time().nanoseconds());
+            noteDelivery(wanted, delivery);
             review();
         }
         shared.counters().delivered(acquired);
@@ -336,14 +338,38 @@ public final class QueuePartition {
     /// Why it has not been able to read for some time; null if it has.
     @Nullable
     String stall() {
-        var partition = owner.partition().topicPartition();
-        long now = shared.time().nanoseconds();
+        ReadStall stall;
         synchronized (owner) {
+            // DeleteRecords or expiry may have moved it on without another read.
             Span rescan = intake.rescan();
-            String text = scanStall.describe(groupId, partition, intake.position(), now);
-            return text != null || rescan == null
-                    ? text
-                    : rescanStall.describe(groupId, partition, rescan.first(), now);
+            if (scanStall.offset() == intake.position()) {
+                stall = scanStall;
+            } else if (rescan != null && rescanStall.offset() == rescan.first()) {
+                stall = rescanStall;
+            } else if (records.isUnfinished(deliveryStall.offset())) {
+                stall = deliveryStall;
+            } else {
+                return null;
+            }
+        }
+        return stall.describe(groupId, owner.partition());
+    }
+
+    /// Under the monitor. Unreadable records take turns, so the first one stands for all until it is read or ends.
+    private void noteDelivery(List<RecordFacts> wanted, QueueReader.Delivery delivery) {
+        if (deliveryStall.offset() < 0 && delivery.paused() == 0) {
+            return;
+        }
+        long now = shared.time().nanoseconds();
+        if (!records.isUnfinished(deliveryStall.offset())) {
+            deliveryStall.update(deliveryStall.offset(), null, now);
+        }
+        String problem = Objects.requireNonNullElse(delivery.failure(), "the read returns no records");
+        for (int i = 0; i < Math.min(wanted.size(), delivery.handled() + delivery.paused()); i++) {
+            long offset = wanted.get(i).offset();
+            if (deliveryStall.offset() < 0 || deliveryStall.offset() == offset) {
+                deliveryStall.update(offset, i < delivery.handled() ? null : problem, now);
+            }
         }
     }
 

@@ -137,6 +137,10 @@ final class QueueRecords implements RecordLedger {
         return window.readyCount() > 0 && window.locked().size() < maxLocks;
     }
 
+    boolean isUnfinished(long offset) {
+        return window.byOffset().containsKey(offset);
+    }
+
     /// Locks ready records.
     ///
     /// @param maxBytes of the records whose size is known; a first one may be larger

@@ -1,15 +1,16 @@
 package io.moldau.broker.share;
 
+import io.moldau.broker.replica.Partition;
 import io.moldau.common.TopicPartition;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Since when a work queue's reads at one offset have failed. Updated by its background step; any thread reads.
+/// Since when a work queue's reads at one offset have failed. One writer at a time; any thread reads.
 final class ReadStall {
     /// Longer than a download or a repair usually takes.
     private static final long HAZARD_NANOS = TimeUnit.SECONDS.toNanos(15);
 
-    private record Failure(long offset, String reason, long sinceNanos) {}
+    private record Failure(long offset, String reason, long sinceNanos, long lastNanos) {}
 
     private volatile @Nullable Failure first;
 
@@ -21,23 +22,35 @@ final class ReadStall {
         if (problem == null) {
             first = null;
         } else if (known == null || known.offset() != offset) {
-            first = new Failure(offset, problem, nowNanos);
+            first = new Failure(offset, problem, nowNanos, nowNanos);
+        } else {
+            first = new Failure(offset, known.reason(), known.sinceNanos(), nowNanos);
         }
     }
 
-    /// The text of a hazard; null if there is no cause for one.
-    ///
-    /// @param position the next offset to read, which DeleteRecords can move too
-    @Nullable
-    String describe(String groupId, TopicPartition partition, long position, long nowNanos) {
+    /// -1 if the last read succeeded.
+    long offset() {
         Failure known = first;
-        if (known == null || known.offset() != position || nowNanos - known.sinceNanos() < HAZARD_NANOS) {
+        return known == null ? -1 : known.offset();
+    }
+
+    /// The text of a hazard; null if there is no cause for one.
+    @Nullable
+    String describe(String groupId, Partition partition) {
+        Failure known = first;
+        if (known == null || known.lastNanos() - known.sinceNanos() < HAZARD_NANOS) {
             return null;
         }
-        return "The work queue '" + groupId + "' cannot read offset " + position + " of " + partition + " ("
-                + known.reason()
-                + "), so later records wait. Bring the other replicas and tiered storage online; this broker's log has"
-                + " details. If no intact copy exists, stop the consumers and skip those records with 'moldau groups"
-                + " reset-offsets', which also drops the group's unfinished records before them.";
+        TopicPartition name = partition.topicPartition();
+        String lastResort = partition.log().damages().stream()
+                .filter(range -> range.holds(known.offset()))
+                .findFirst()
+                .map(range -> " If no intact copy exists, 'moldau topics delete-records " + name.topic() + " -p "
+                        + name.partition() + " --before-offset " + range.toOffset() + " --execute' ends the wait."
+                        + " It deletes the intact records below that offset too, for all consumers.")
+                .orElse("");
+        return "The work queue '" + groupId + "' waits because it cannot read offset " + known.offset() + " of " + name
+                + " (" + known.reason() + "). Bring the other replicas and tiered storage online; this broker's log"
+                + " has details." + lastResort;
     }
 }

@@ -146,13 +146,15 @@ public final class SharePartitions implements AutoCloseable {
     }
 
     /// For each work queue that cannot read one of its partitions, the text of a hazard.
-    public Map<String, String> stalls() {
+    public Map<String, String> checkStalls() {
         var byGroup = new TreeMap<String, String>();
         all.forEach((key, share) -> {
             QueuePartition queue = share.queue();
             String text = queue == null ? null : queue.stall();
             if (text != null) {
                 byGroup.putIfAbsent(key.groupId(), text);
+                // It makes no other write, and only a fenced one shows that its offsets were reset.
+                share.save();
             }
         });
         return byGroup;
