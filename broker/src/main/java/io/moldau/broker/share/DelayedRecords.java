@@ -44,8 +44,8 @@ final class DelayedRecords {
 
     private long evicted;
 
-    /// No record below is evicted or still to be read again.
-    private long lowestOutside;
+    /// No record below is evicted.
+    private long lowestEvicted = Long.MAX_VALUE;
 
     /// No record below has been looked for, or is here any more.
     private long rescanStart;
@@ -63,7 +63,6 @@ final class DelayedRecords {
         this.rescanPosition = Math.max(Math.max(stored.lowest(), from), start);
         this.rescanStart = rescanPosition;
         this.rescanEnd = storedEnd;
-        this.lowestOutside = isRescanning() ? rescanPosition : Long.MAX_VALUE;
         this.storedOpen = new TreeMap<>(isRescanning() ? stored.open().subMap(rescanPosition, rescanEnd) : Map.of());
     }
 
@@ -111,8 +110,8 @@ final class DelayedRecords {
         storedEnd = end;
         rescanEnd = end;
         rescanStart = first;
-        lowestOutside = Math.max(first, Math.min(lowestOutside, rescanPosition));
-        moveRescan(Math.max(rescanPosition, first));
+        lowestEvicted = Math.max(lowestEvicted, first);
+        rescanPosition = Math.max(rescanPosition, first);
         return true;
     }
 
@@ -148,15 +147,17 @@ final class DelayedRecords {
             evictLaterHalf();
         }
         evicted++;
-        lowestOutside = Math.min(lowestOutside, record.offset());
+        lowestEvicted = Math.min(lowestEvicted, record.offset());
         return true;
     }
 
     private void evictLaterHalf() {
         Place middle = index.middle();
-        lowestOutside = Math.min(lowestOutside, index.lowestOffset());
-        int removed = index.removeIf(
-                (dueMs, offset) -> DueIndex.compare(dueMs, offset, middle.dueMs(), middle.offset()) >= 0);
+        int removed = index.removeIf((dueMs, offset) -> {
+            boolean later = DueIndex.compare(dueMs, offset, middle.dueMs(), middle.offset()) >= 0;
+            lowestEvicted = later ? Math.min(lowestEvicted, offset) : lowestEvicted;
+            return later;
+        });
         horizon = middle;
         evicted += removed;
         memory.countEvictions(removed);
@@ -181,9 +182,9 @@ final class DelayedRecords {
         if (!horizon.equals(LAST) && index.size() == 0 && !isRescanning()) {
             horizon = LAST;
             evicted = 0;
-            rescanPosition = lowestOutside;
+            rescanPosition = lowestEvicted;
             rescanEnd = Math.max(storedEnd, scanned);
-            lowestOutside = isRescanning() ? lowestOutside : Long.MAX_VALUE;
+            lowestEvicted = Long.MAX_VALUE;
         }
     }
 
@@ -199,18 +200,11 @@ final class DelayedRecords {
                 var _ = add(record);
             }
         }
-        moveRescan(scan.end());
+        rescanPosition = scan.end();
     }
 
     private void reopen(RecordFacts record, int deliveries) {
         reopenedByKey.computeIfAbsent(record.key(), _ -> new ArrayList<>()).add(new Reopened(record, deliveries));
-    }
-
-    private void moveRescan(long position) {
-        rescanPosition = position;
-        if (!isRescanning() && horizon.equals(LAST)) {
-            lowestOutside = Long.MAX_VALUE;
-        }
     }
 
     boolean hasReopened() {
@@ -296,8 +290,14 @@ final class DelayedRecords {
 
     /// No record below is here; [Long#MAX_VALUE] if there is none.
     long lowestOffset() {
-        long lowest = Math.min(lowestOutside, index.lowestOffset());
+        long lowest = Math.min(lowestEvicted, index.lowestOffset());
+        lowest = isRescanning() ? Math.min(lowest, rescanPosition) : lowest;
         return storedOpen.isEmpty() ? lowest : Math.min(lowest, storedOpen.firstKey());
+    }
+
+    /// See [DueIndex#updateLowest].
+    void updateLowest() {
+        index.updateLowest();
     }
 
     /// @return how many records are known to have been deleted
@@ -305,9 +305,9 @@ final class DelayedRecords {
         long lost = storedOpen.headMap(logStart).size();
         storedOpen.headMap(logStart).clear();
         reopenedByKey.values().forEach(ofKey -> ofKey.removeIf(it -> it.facts().offset() < logStart));
-        lowestOutside = Math.max(lowestOutside, logStart);
+        lowestEvicted = Math.max(lowestEvicted, logStart);
         if (isRescanning() && rescanPosition < logStart) {
-            moveRescan(logStart);
+            rescanPosition = logStart;
         }
         return lost + index.removeBelow(logStart);
     }

@@ -127,6 +127,13 @@ final class DueIndex {
         return lowestOffset;
     }
 
+    /// Makes [#lowestOffset] exact, which may take a pass over all records.
+    void updateLowest() {
+        if (lowestIsGone) {
+            searchLowest();
+        }
+    }
+
     private void searchLowest() {
         lowestOffset = Long.MAX_VALUE;
         for (int i = 0; i < size; i++) {
@@ -193,8 +200,8 @@ final class DueIndex {
 
     /// @return how many were removed
     int removeBelow(long first) {
-        if (lowestOffset < first && lowestIsGone) {
-            searchLowest();
+        if (lowestOffset < first) {
+            updateLowest();
         }
         return lowestOffset < first ? removeIf((_, offset) -> offset < first) : 0;
     }

@@ -300,7 +300,7 @@ public final class QueuePartition {
                 return;
             }
             if (scan != null && again) {
-                intake.rescanned(scan);
+                records.rescanned(scan);
             } else if (scan != null) {
                 records.scanned(scan, now);
             }

@@ -85,6 +85,11 @@ final class QueueRecords implements RecordLedger {
         intake.countMemory();
     }
 
+    void rescanned(RecordFacts.Scan scan) {
+        intake.rescanned(scan);
+        hasProgress |= intake.rescan() == null && hasUnsavedStart();
+    }
+
     private void enter(QueuedRecord record, long nowNanos) {
         endings.watch(record);
         boolean firstOfKey = window.add(record);
@@ -384,6 +389,11 @@ final class QueueRecords implements RecordLedger {
     /// Whether records were finished or began to wait without an acknowledgement, and that is not stored.
     boolean hasProgress() {
         return hasProgress;
+    }
+
+    /// See [QueueSnapshots#hasUnsavedStart].
+    boolean hasUnsavedStart() {
+        return snapshots.hasUnsavedStart();
     }
 
     @Override

@@ -25,12 +25,15 @@ final class QueueSnapshots {
     /// The next snapshot has all that was read from here on.
     private long unsavedFrom;
 
+    private long savedStart;
+
     QueueSnapshots(QueueRecords.Loaded loaded, QueueWindow window, QueueIntake intake, QueueChanges changes) {
         this.window = window;
         this.intake = intake;
         this.changes = changes;
         this.sequence = loaded.state().sequence() + SEQUENCE_GAP;
         this.unsavedFrom = loaded.start();
+        this.savedStart = loaded.start();
     }
 
     void includeFrom(long offset) {
@@ -46,6 +49,15 @@ final class QueueSnapshots {
             }
         }
         return start;
+    }
+
+    /// Whether the start offset has passed that of the last snapshot. Too slow for each delivery.
+    boolean hasUnsavedStart() {
+        DelayedRecords delays = intake.delays();
+        if (delays != null) {
+            delays.updateLowest();
+        }
+        return startOffset() > savedStart;
     }
 
     /// @param spans what has changed besides
@@ -67,6 +79,7 @@ final class QueueSnapshots {
             addRuns(scannedFrom, position - 1, runs);
         }
         unsavedFrom = position;
+        savedStart = start;
         DelayedRecords delays = intake.delays();
         var state = new QueueState(
                 ++sequence, changes.dead(), changes.expired(), delays == null ? null : delays.state(position, open()));

@@ -489,6 +489,17 @@ public final class SharePartition implements PartitionWatcher {
         write();
     }
 
+    /// Stores the start offset of a work queue if the coordinator may have a lower one.
+    void saveStart() {
+        boolean unsaved;
+        synchronized (this) {
+            unsaved = records instanceof QueueRecords queued && (failedWrites > 0 || queued.hasUnsavedStart());
+        }
+        if (unsaved) {
+            save();
+        }
+    }
+
     /// Under the monitor.
     private void reviewQueue() {
         QueuePartition current = queue;

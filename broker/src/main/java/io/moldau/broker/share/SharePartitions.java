@@ -145,6 +145,11 @@ public final class SharePartitions implements AutoCloseable {
                 .toList();
     }
 
+    /// Retention waits for the stored start offsets of work queues, and an idle one makes no other write.
+    public void saveStarts() {
+        all.values().forEach(SharePartition::saveStart);
+    }
+
     /// For each work queue that cannot read one of its partitions, the text of a hazard.
     public Map<String, String> checkStalls() {
         var byGroup = new TreeMap<String, String>();

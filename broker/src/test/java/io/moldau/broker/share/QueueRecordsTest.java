@@ -98,7 +98,7 @@ class QueueRecordsTest {
         queue.scanned(scan(queue.intake().position(), end, false), now());
         Span rescan = queue.intake().rescan();
         if (rescan != null) {
-            queue.intake().rescanned(scan(rescan.first(), Math.min(rescan.last() + 1, rescan.first() + 1_500), true));
+            queue.rescanned(scan(rescan.first(), Math.min(rescan.last() + 1, rescan.first() + 1_500), true));
         }
         Verdict.Accepted ended = queue.tick(UNLOCK, now());
         if (ended != null) {
@@ -214,6 +214,57 @@ class QueueRecordsTest {
             standby.rescanned(scan(from, Math.min(standby.rescanEnd(), from + offsets), true));
         }
         return standby;
+    }
+
+    @Test
+    void theStartIsStoredWhenARescanHasFoundNoWaitingRecord() throws IOException {
+        for (int i = 0; i < 2_000; i++) {
+            append(0, -1, RecordFacts.NEVER);
+        }
+        var delays = new QueueState.Delays(0, 2_000, 0, 0, -1, new TreeMap<>());
+        var finished = RecordRun.settled(0, 1_999, RecordState.ARCHIVED, 0);
+        store(new Snapshot(0, 0, List.of(finished), new QueueState(1, 0, 0, delays).encode()));
+        QueueRecords queue = load(DELAYS);
+
+        assertThat(fetch(queue)).isEmpty();
+        assertThat(fetch(queue)).isEmpty();
+
+        assertThat(queue.hasProgress()).isTrue();
+        assertThat(queue.snapshot(List.of()).startOffset()).isEqualTo(2_000);
+        assertThat(queue.hasUnsavedStart()).isFalse();
+    }
+
+    @Test
+    void theStartPassesAFinishedDelayedRecordWhileManyOthersWait() throws IOException {
+        append(0, 10, RecordFacts.NEVER);
+        for (int i = 0; i < 1_000; i++) {
+            append(0, 1_000_000, RecordFacts.NEVER);
+        }
+        QueueRecords queue = load(DELAYS);
+        assertThat(drain(queue)).isEmpty();
+        nowMs = 10;
+        assertThat(drain(queue)).containsExactly(0L);
+
+        assertThat(queue.hasUnsavedStart()).isTrue();
+        assertThat(queue.snapshot(List.of()).startOffset()).isEqualTo(1);
+    }
+
+    @Test
+    void theStartFollowsTheFinishedRecordsWhileOthersStayEvicted() throws IOException {
+        waiting = new MemoryShare(MemoryUse.DELAYED_RECORDS, 3L * DueIndex.CHUNK_BYTES);
+        for (int i = 0; i < 10_000; i++) {
+            append(0, 1 + i, RecordFacts.NEVER);
+        }
+        QueueRecords queue = load(DELAYS);
+        nowMs = 3_000;
+        int accepted = 0;
+        for (int step = 0; step < 10; step++) {
+            accepted += drain(queue).size();
+        }
+
+        assertThat(accepted).isEqualTo(3_000);
+        assertThat(waiting.evictions()).isPositive();
+        assertThat(queue.snapshot(List.of()).startOffset()).isEqualTo(3_000);
     }
 
     @Test
