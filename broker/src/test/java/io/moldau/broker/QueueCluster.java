@@ -70,7 +70,14 @@ final class QueueCluster implements AutoCloseable {
     }
 
     void set(ConfigResource.Type type, String name, String key, String value) throws Exception {
-        var change = new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
+        alter(type, name, new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET));
+    }
+
+    void unset(ConfigResource.Type type, String name, String key) throws Exception {
+        alter(type, name, new AlterConfigOp(new ConfigEntry(key, null), AlterConfigOp.OpType.DELETE));
+    }
+
+    private void alter(ConfigResource.Type type, String name, AlterConfigOp change) throws Exception {
         admin.incrementalAlterConfigs(Map.of(new ConfigResource(type, name), List.of(change)))
                 .all()
                 .get();

@@ -1,8 +1,10 @@
 package io.moldau.broker;
 
 import static io.moldau.broker.QueueCluster.HEADERS;
+import static io.moldau.wire.record.QueueHeaders.DELIVER_AT;
 import static org.apache.kafka.common.config.ConfigResource.Type.BROKER;
 import static org.apache.kafka.common.config.ConfigResource.Type.GROUP;
+import static org.apache.kafka.common.config.ConfigResource.Type.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.replica.Partition;
@@ -109,6 +111,27 @@ class QueueRetentionTest {
         assertThat(space.refusal("size")).contains("work queue", "moldau doctor");
         assertThat(space.refusal("plain")).isNull();
         assertThat(space.refusal("tiered")).isNull();
+    }
+
+    @Test
+    void delayedJobsAreKeptAfterTheSettingIsRemoved(@TempDir Path directory) throws Exception {
+        try (var it = new QueueCluster(directory, 1)) {
+            it.create("jobs", List.of(1), Map.of(HEADERS, "true"));
+            it.begin("jobs");
+            it.send("jobs", 0, JOBS, JOB_BYTES, Map.of(DELIVER_AT, System.currentTimeMillis() + 3_600_000));
+            var shares = Objects.requireNonNull(it.nodes.node(1).view().broker())
+                    .shareSessions()
+                    .partitions();
+            Await.until(
+                    "the scan", () -> shares.queueFigures(1).stream().anyMatch(jobs -> jobs.delayed() == JOBS.size()));
+
+            it.unset(TOPIC, "jobs", HEADERS);
+            it.set(TOPIC, "jobs", "retention.bytes", "1");
+
+            Partition jobs = partition(it, 1, "jobs");
+            Await.until("the hazard", () -> held(it, 1).contains("jobs") || isReduced(jobs));
+            assertThat(jobs.logStartOffset()).isZero();
+        }
     }
 
     @Test

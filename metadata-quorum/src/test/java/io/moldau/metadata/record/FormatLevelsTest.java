@@ -69,7 +69,7 @@ class FormatLevelsTest {
             MoldauVersion.LEVEL_8,
             4L,
             MoldauVersion.LEVEL_9,
-            14L);
+            15L);
 
     @Test
     void everyMessageFieldAndEnumValueHasALevel() throws IOException {

@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.moldau.broker.component.NodeContext;
 import io.moldau.broker.component.share.RemovalPermits.Request;
 import io.moldau.broker.component.share.ShareStarts.Verdict;
+import io.moldau.broker.config.QueueConfigKeys;
 import io.moldau.broker.coordinator.share.ShareCoordinator;
 import io.moldau.broker.coordinator.share.ShareStateTopic;
 import io.moldau.broker.metadata.TopicNames;
@@ -98,11 +99,21 @@ public final class QueueHolds implements RemovalGate {
         return waits ? permitted : wantedEnd;
     }
 
-    private boolean mayHaveQueue(PartitionLog log, MetadataImage image) {
+    /// Settings do not rule one out: a group keeps its delayed records when `moldau.queue.headers` is removed.
+    private static boolean mayHaveQueue(PartitionLog log, MetadataImage image) {
         return image.features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_9)
                 && image.topics().topic(ShareStateTopic.NAME) != null
-                && !TopicNames.isInternal(log.topicPartition().topic())
-                && (log.config().queueHeaders() || !queueGroups(image).isEmpty());
+                && !TopicNames.isInternal(log.topicPartition().topic());
+    }
+
+    private static ShareStarts.Headers headers(Removal removal, MetadataImage image) {
+        if (removal.log().config().queueHeaders()) {
+            return ShareStarts.Headers.ON;
+        }
+        var settings = image.configs().overrides(new ConfigResource(ConfigResource.Type.TOPIC, removal.topic()));
+        return settings.containsKey(QueueConfigKeys.HEADERS.name())
+                ? ShareStarts.Headers.OFF
+                : ShareStarts.Headers.UNSET;
     }
 
     @SuppressWarnings("ReferenceEquality") // The image is replaced when a setting changes.
@@ -222,14 +233,11 @@ public final class QueueHolds implements RemovalGate {
     }
 
     private synchronized void apply(List<Request<Removal>> requests, ShareStarts starts) {
-        Set<String> groups = queueGroups(node.image());
+        MetadataImage image = node.image();
+        Set<String> groups = queueGroups(image);
         for (var request : requests) {
             Removal removal = request.key();
-            Verdict verdict = starts.judge(
-                    removal.target(),
-                    request.wantedEnd(),
-                    removal.log().config().queueHeaders(),
-                    groups);
+            Verdict verdict = starts.judge(removal.target(), request.wantedEnd(), headers(removal, image), groups);
             permits.apply(request, verdict, node.time().nanoseconds());
             // Also if it is still held: a raised retention or DeleteRecords may have ended the need.
             if (removal.kind() == Kind.RETENTION) {

@@ -7,6 +7,7 @@ import io.moldau.metadata.message.ShareStartsResponse;
 import io.moldau.metadata.record.MetadataRecords;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,6 +27,16 @@ final class ShareStarts {
         }
     }
 
+    /// A topic's `moldau.queue.headers`.
+    enum Headers {
+        /// Each of its groups is a work queue.
+        ON,
+        /// Set to false, so delayed records from the time when it was true may still be waiting.
+        OFF,
+        /// They may be waiting too. But this is true of most topics, which must not depend on every coordinator.
+        UNSET
+    }
+
     sealed interface Verdict {
         /// A coordinator that may have the state of a work queue has not responded.
         record Unknown() implements Verdict {}
@@ -39,6 +50,7 @@ final class ShareStarts {
     private final int shardCount;
     private final Set<Integer> missingShards = new TreeSet<>();
     private final Map<Target, Map<String, Long>> offsets = new HashMap<>();
+    private final Map<Target, Set<String>> groupsWithDelays = new HashMap<>();
 
     /// @param shardCount the partitions of `__share_group_state`
     ShareStarts(Collection<Target> partitions, int shardCount) {
@@ -62,26 +74,33 @@ final class ShareStarts {
     void add(ShareStartsResponse response) {
         for (var group : response.getGroupsList()) {
             for (var start : group.getStartsList()) {
+                Target target = targets.get(start.getIndex());
                 // Two brokers can report a shard while its leader changes.
-                offsets.computeIfAbsent(targets.get(start.getIndex()), _ -> new HashMap<>())
+                offsets.computeIfAbsent(target, _ -> new HashMap<>())
                         .merge(group.getGroupId(), start.getOffset(), Math::min);
+                if (start.getDelays()) {
+                    groupsWithDelays
+                            .computeIfAbsent(target, _ -> new HashSet<>())
+                            .add(group.getGroupId());
+                }
             }
         }
         response.getShardsList().forEach(missingShards::remove);
     }
 
-    /// @param headers whether the topic has `moldau.queue.headers`, which makes each of its groups a work queue
     /// @param queueGroups those whose own settings make them work queues
-    Verdict judge(Target target, long wantedEnd, boolean headers, Set<String> queueGroups) {
+    Verdict judge(Target target, long wantedEnd, Headers headers, Set<String> queueGroups) {
         if (!missingShards.isEmpty()
-                && (headers
+                && (headers != Headers.UNSET
                         || queueGroups.stream()
                                 .anyMatch(it -> isMissing(it, target) || isMissing(it, target.first())))) {
             return new Verdict.Unknown();
         }
         var starts = new TreeMap<>(offsets.getOrDefault(target, Map.of()));
         offsets.getOrDefault(target.first(), Map.of()).keySet().forEach(group -> starts.putIfAbsent(group, 0L));
-        starts.entrySet().removeIf(it -> it.getValue() >= wantedEnd || !(headers || queueGroups.contains(it.getKey())));
+        Set<String> withDelays = groupsWithDelays.getOrDefault(target, Set.of());
+        starts.keySet().removeIf(it -> headers != Headers.ON && !queueGroups.contains(it) && !withDelays.contains(it));
+        starts.values().removeIf(offset -> offset >= wantedEnd);
         return new Verdict.Known(starts.values().stream().reduce(wantedEnd, Math::min), starts.navigableKeySet());
     }
 

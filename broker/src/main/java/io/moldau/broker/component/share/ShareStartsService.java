@@ -5,6 +5,7 @@ import io.moldau.broker.coordinator.share.ShareCoordinator;
 import io.moldau.broker.coordinator.share.SharePartitionKey;
 import io.moldau.broker.request.NodeRequest;
 import io.moldau.broker.request.NodeRequestHandler;
+import io.moldau.broker.share.QueueState;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.acl.AclOperation;
@@ -65,20 +66,22 @@ public record ShareStartsService(ShareCoordinator coordinator, Executor backgrou
             var it = request.getPartitions(i);
             indexes.put(new ShareStarts.Target(MetadataRecords.uuid(it.getTopicId()), it.getPartition()), i);
         }
-        var byShard = new CompletableFuture<Map<Integer, Map<SharePartitionKey, Long>>>();
+        var byShard = new CompletableFuture<Map<Integer, Map<SharePartitionKey, ShareCoordinator.Start>>>();
         background.execute(() -> coordinator.startOffsets(key -> indexes.containsKey(target(key)), byShard::complete));
         return byShard.thenApplyAsync(offsets -> response(offsets, indexes), background);
     }
 
     private static ShareStartsResponse response(
-            Map<Integer, Map<SharePartitionKey, Long>> byShard, Map<ShareStarts.Target, Integer> indexes) {
+            Map<Integer, Map<SharePartitionKey, ShareCoordinator.Start>> byShard,
+            Map<ShareStarts.Target, Integer> indexes) {
         var groups = new TreeMap<String, Group.Builder>();
         for (var offsets : byShard.values()) {
-            offsets.forEach((key, offset) -> groups.computeIfAbsent(
+            offsets.forEach((key, start) -> groups.computeIfAbsent(
                             key.groupId(), id -> Group.newBuilder().setGroupId(id))
                     .addStarts(Start.newBuilder()
                             .setIndex(Objects.requireNonNull(indexes.get(target(key))))
-                            .setOffset(offset)));
+                            .setOffset(start.offset())
+                            .setDelays(QueueState.mayHaveDelays(start.queue()))));
         }
         var response = ShareStartsResponse.newBuilder().addAllShards(byShard.keySet());
         groups.values().forEach(response::addGroups);

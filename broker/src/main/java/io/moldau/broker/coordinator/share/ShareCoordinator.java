@@ -1,5 +1,6 @@
 package io.moldau.broker.coordinator.share;
 
+import com.google.protobuf.ByteString;
 import io.moldau.broker.coordinator.runtime.CoordinatorMemory;
 import io.moldau.broker.coordinator.runtime.CoordinatorResult;
 import io.moldau.broker.coordinator.runtime.CoordinatorRuntime;
@@ -34,6 +35,9 @@ public final class ShareCoordinator implements AutoCloseable {
         /// @param offset what is below it is not needed
         void deleteBefore(int partition, long offset);
     }
+
+    /// @param queue the state of a work queue; empty for a plain group
+    public record Start(long offset, ByteString queue) {}
 
     private final Supplier<MetadataImage> image;
     private final Time time;
@@ -125,9 +129,9 @@ public final class ShareCoordinator implements AutoCloseable {
 
     /// The committed start offsets of the wanted states, by shard. A shard that is still loading is left out.
     public void startOffsets(
-            Predicate<SharePartitionKey> wanted, Consumer<Map<Integer, Map<SharePartitionKey, Long>>> reply) {
+            Predicate<SharePartitionKey> wanted, Consumer<Map<Integer, Map<SharePartitionKey, Start>>> reply) {
         List<Integer> shards = List.copyOf(runtime.partitions());
-        Gather.<Integer, Optional<Map<SharePartitionKey, Long>>>all(
+        Gather.<Integer, Optional<Map<SharePartitionKey, Start>>>all(
                 shards,
                 (partition, offsets) -> runtime.submit(
                         partition,
@@ -135,7 +139,7 @@ public final class ShareCoordinator implements AutoCloseable {
                                 new Effect.Answer<>(offsets, Optional.of(shard.startOffsets(wanted)))),
                         _ -> offsets.complete(Optional.empty())),
                 all -> {
-                    var byShard = new TreeMap<Integer, Map<SharePartitionKey, Long>>();
+                    var byShard = new TreeMap<Integer, Map<SharePartitionKey, Start>>();
                     for (int i = 0; i < shards.size(); i++) {
                         int shard = shards.get(i);
                         all.get(i).ifPresent(offsets -> byShard.put(shard, offsets));

@@ -106,11 +106,12 @@ final class ShareStateShard implements CoordinatorShard {
 
     /// The committed start offsets of the wanted states. It waits for no write, since retention may be what frees the
     /// disk space for one.
-    Map<SharePartitionKey, Long> startOffsets(Predicate<SharePartitionKey> wanted) {
-        var offsets = new HashMap<SharePartitionKey, Long>();
+    Map<SharePartitionKey, ShareCoordinator.Start> startOffsets(Predicate<SharePartitionKey> wanted) {
+        var offsets = new HashMap<SharePartitionKey, ShareCoordinator.Start>();
         for (var entry : states.committedEntries()) {
             if (wanted.test(entry.getKey())) {
-                offsets.put(entry.getKey(), entry.getValue().startOffset());
+                ShareState state = entry.getValue();
+                offsets.put(entry.getKey(), new ShareCoordinator.Start(state.startOffset(), state.queue()));
             }
         }
         return offsets;

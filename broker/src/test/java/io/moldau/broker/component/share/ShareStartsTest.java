@@ -1,5 +1,8 @@
 package io.moldau.broker.component.share;
 
+import static io.moldau.broker.component.share.ShareStarts.Headers.OFF;
+import static io.moldau.broker.component.share.ShareStarts.Headers.ON;
+import static io.moldau.broker.component.share.ShareStarts.Headers.UNSET;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.component.share.ShareStarts.Target;
@@ -52,9 +55,21 @@ class ShareStartsTest {
         starts.add(start("done", OWN, 10));
         starts.add(start("done", FIRST, 0));
 
-        assertThat(starts.judge(TARGET, 10, false, Set.of("slow", "done"))).isEqualTo(known(5, "slow"));
-        assertThat(starts.judge(TARGET, 10, true, Set.of())).isEqualTo(known(1, "plain", "slow"));
-        assertThat(starts.judge(TARGET, 9, false, Set.of("done"))).isEqualTo(known(9));
+        assertThat(starts.judge(TARGET, 10, UNSET, Set.of("slow", "done"))).isEqualTo(known(5, "slow"));
+        assertThat(starts.judge(TARGET, 10, ON, Set.of())).isEqualTo(known(1, "plain", "slow"));
+        assertThat(starts.judge(TARGET, 9, UNSET, Set.of("done"))).isEqualTo(known(9));
+    }
+
+    @Test
+    void aGroupWithDelayedRecordsHoldsThemWithoutTheSetting() {
+        var starts = without(-1);
+        var delayed = start("delayed", OWN, 5).toBuilder();
+        delayed.getGroupsBuilder(0).getStartsBuilder(0).setDelays(true);
+        starts.add(delayed.build());
+        starts.add(start("plain", OWN, 1));
+
+        assertThat(starts.judge(TARGET, 10, OFF, Set.of())).isEqualTo(known(5, "delayed"));
+        assertThat(starts.judge(TARGET, 10, UNSET, Set.of())).isEqualTo(known(5, "delayed"));
     }
 
     @Test
@@ -62,7 +77,7 @@ class ShareStartsTest {
         var starts = without(-1);
         starts.add(start("stopped", FIRST, 100));
 
-        assertThat(starts.judge(TARGET, 10, true, Set.of())).isEqualTo(known(0, "stopped"));
+        assertThat(starts.judge(TARGET, 10, ON, Set.of())).isEqualTo(known(0, "stopped"));
     }
 
     @Test
@@ -71,8 +86,9 @@ class ShareStartsTest {
                 .mapToObj(it -> new SharePartitionKey("g", TARGET.topicId(), it).statePartition(SHARDS))
                 .toList();
         for (int shard = 0; shard < SHARDS; shard++) {
-            assertThat(without(shard).judge(TARGET, 10, true, Set.of())).isEqualTo(new Verdict.Unknown());
-            assertThat(without(shard).judge(TARGET, 10, false, Set.of("g")))
+            assertThat(without(shard).judge(TARGET, 10, ON, Set.of())).isEqualTo(new Verdict.Unknown());
+            assertThat(without(shard).judge(TARGET, 10, OFF, Set.of())).isEqualTo(new Verdict.Unknown());
+            assertThat(without(shard).judge(TARGET, 10, UNSET, Set.of("g")))
                     .isEqualTo(ofGroup.contains(shard) ? new Verdict.Unknown() : known(10));
         }
     }
