@@ -22,27 +22,41 @@ final class HoldHazards {
     /// By subject.
     static Map<String, String> texts(Collection<Hold> holds) {
         Map<String, SortedSet<String>> topics = new TreeMap<>();
+        SortedSet<String> unknownGroups = new TreeSet<>();
         for (Hold hold : holds) {
             Set<String> subjects = hold.reason() instanceof Verdict.Known known ? known.groups() : Set.of(COORDINATORS);
             subjects.forEach(
                     it -> topics.computeIfAbsent(it, _ -> new TreeSet<>()).add(hold.topic()));
+            if (hold.reason() instanceof Verdict.Unknown unknown) {
+                unknownGroups.addAll(unknown.groups());
+            }
         }
         var texts = new TreeMap<String, String>();
-        topics.forEach((subject, held) -> texts.put(subject, text(subject, held)));
+        topics.forEach((subject, held) -> texts.put(
+                subject,
+                "Retention or compaction of " + names(held) + " waits for "
+                        + (subject.equals(COORDINATORS) ? coordinator(unknownGroups) : queue(subject))));
         return texts;
     }
 
-    private static String text(String subject, SortedSet<String> topics) {
-        String cause = "Retention or compaction of "
-                + String.join(", ", topics.stream().limit(MAX_NAMED).toList())
-                + (topics.size() > MAX_NAMED ? " and other topics" : "") + " waits for ";
-        return subject.equals(COORDINATORS)
-                ? cause + "a share coordinator, which may know of a work queue's unfinished records. Disk use grows."
-                        + " Bring all partitions of __share_group_state online, with leaders that this broker can reach."
-                : cause + "the unfinished records of the work queue '" + subject + "'. Disk use grows, and producers"
-                        + " are rejected while disk space is low. Check 'moldau queue status', and run the group's"
-                        + " consumers or raise the retention (for compaction, min.compaction.lag.ms)."
-                        + " If the group is no longer needed, delete it. If it no"
-                        + " longer reads a topic, stop its consumers and run 'kafka-share-groups.sh --delete-offsets' for that topic.";
+    private static String names(SortedSet<String> all) {
+        return String.join(", ", all.stream().limit(MAX_NAMED).toList())
+                + (all.size() > MAX_NAMED ? " and others" : "");
+    }
+
+    private static String coordinator(SortedSet<String> groups) {
+        return "a share coordinator, which may know of a work queue's unfinished records. Disk use grows."
+                + " Bring all partitions of __share_group_state online, with leaders that this broker can reach."
+                + " If that is not possible, remove moldau.queue.headers from those of these topics that have it"
+                + (groups.isEmpty() ? "" : ", and the moldau.share.* settings from the groups " + names(groups))
+                + ". Their unfinished records can then be deleted.";
+    }
+
+    private static String queue(String group) {
+        return "the unfinished records of the work queue '" + group + "'. Disk use grows, and producers"
+                + " are rejected while disk space is low. Check 'moldau queue status', and run the group's"
+                + " consumers or raise the retention (for compaction, min.compaction.lag.ms)."
+                + " If the group is no longer needed, delete it. If it no longer reads a topic, stop its consumers"
+                + " and run 'kafka-share-groups.sh --delete-offsets' for that topic.";
     }
 }

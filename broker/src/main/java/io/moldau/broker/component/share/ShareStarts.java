@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -39,7 +40,9 @@ final class ShareStarts {
 
     sealed interface Verdict {
         /// A coordinator that may have the state of a work queue has not responded.
-        record Unknown() implements Verdict {}
+        ///
+        /// @param groups those whose own settings make them work queues, and whose state it would have
+        record Unknown(SortedSet<String> groups) implements Verdict {}
 
         /// @param end every work queue has finished the records below it
         /// @param groups those that have unfinished records below the wanted end
@@ -90,11 +93,13 @@ final class ShareStarts {
 
     /// @param queueGroups those whose own settings make them work queues
     Verdict judge(Target target, long wantedEnd, Headers headers, Set<String> queueGroups) {
-        if (!missingShards.isEmpty()
-                && (headers != Headers.UNSET
-                        || queueGroups.stream()
-                                .anyMatch(it -> isMissing(it, target) || isMissing(it, target.first())))) {
-            return new Verdict.Unknown();
+        if (!missingShards.isEmpty()) {
+            var unknown = queueGroups.stream()
+                    .filter(it -> isMissing(it, target) || isMissing(it, target.first()))
+                    .collect(Collectors.toCollection(TreeSet::new));
+            if (headers != Headers.UNSET || !unknown.isEmpty()) {
+                return new Verdict.Unknown(unknown);
+            }
         }
         var starts = new TreeMap<>(offsets.getOrDefault(target, Map.of()));
         offsets.getOrDefault(target.first(), Map.of()).keySet().forEach(group -> starts.putIfAbsent(group, 0L));

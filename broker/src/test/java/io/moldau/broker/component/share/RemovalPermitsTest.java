@@ -36,7 +36,7 @@ class RemovalPermitsTest {
         permits.want("log", 10, 0);
         permits.apply(request(0), upTo(4), 0);
         assertThat(permits.due(9, RECHECK_NANOS - 1)).isEmpty();
-        permits.apply(request(RECHECK_NANOS), new Verdict.Unknown(), RECHECK_NANOS);
+        permits.apply(request(RECHECK_NANOS), new Verdict.Unknown(new TreeSet<>()), RECHECK_NANOS);
 
         assertThat(permits.want("log", 10, RECHECK_NANOS)).isEqualTo(4);
         assertThat(permits.heldFor(GRACE_NANOS, GRACE_NANOS - 1)).isEmpty();

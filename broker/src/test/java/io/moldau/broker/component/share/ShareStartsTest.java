@@ -46,6 +46,10 @@ class ShareStartsTest {
         return new Verdict.Known(end, new TreeSet<>(List.of(groups)));
     }
 
+    private static Verdict unknown(String... groups) {
+        return new Verdict.Unknown(new TreeSet<>(List.of(groups)));
+    }
+
     @Test
     void theSlowestWorkQueueDecides() {
         var starts = without(-1);
@@ -86,10 +90,22 @@ class ShareStartsTest {
                 .mapToObj(it -> new SharePartitionKey("g", TARGET.topicId(), it).statePartition(SHARDS))
                 .toList();
         for (int shard = 0; shard < SHARDS; shard++) {
-            assertThat(without(shard).judge(TARGET, 10, ON, Set.of())).isEqualTo(new Verdict.Unknown());
-            assertThat(without(shard).judge(TARGET, 10, OFF, Set.of())).isEqualTo(new Verdict.Unknown());
+            assertThat(without(shard).judge(TARGET, 10, ON, Set.of())).isEqualTo(unknown());
+            assertThat(without(shard).judge(TARGET, 10, OFF, Set.of())).isEqualTo(unknown());
             assertThat(without(shard).judge(TARGET, 10, UNSET, Set.of("g")))
-                    .isEqualTo(ofGroup.contains(shard) ? new Verdict.Unknown() : known(10));
+                    .isEqualTo(ofGroup.contains(shard) ? unknown("g") : known(10));
         }
+    }
+
+    @Test
+    void theHazardOfAMissingShardNamesTheGroupsThatMakeAPlainTopicWait() {
+        int shard = new SharePartitionKey("g", TARGET.topicId(), 0).statePartition(SHARDS);
+        Verdict verdict = without(shard).judge(TARGET, 10, UNSET, Set.of("g"));
+
+        assertThat(HoldHazards.texts(List.of(new HoldHazards.Hold("logs", verdict)))
+                        .values())
+                .singleElement()
+                .asString()
+                .contains("of logs waits", "settings from the groups g.");
     }
 }
