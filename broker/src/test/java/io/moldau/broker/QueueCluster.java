@@ -36,7 +36,10 @@ final class QueueCluster implements AutoCloseable {
         cluster.create("internal", List.of(1), Map.of());
         cluster.begin("internal");
         for (int id = 2; id <= count; id++) {
-            cluster.nodes.addBroker(id);
+            cluster.nodes
+                    .addBroker(id)
+                    .set(id, "log.initial.task.delay.ms", "0")
+                    .set(id, "log.retention.check.interval.ms", "100");
         }
         cluster.nodes.start();
         return cluster;
@@ -50,6 +53,7 @@ final class QueueCluster implements AutoCloseable {
                     .set(id, "moldau.store.url", "file:" + store)
                     .set(id, "remote.log.manager.task.interval.ms", "100")
                     .set(id, "log.retention.check.interval.ms", "100")
+                    .set(id, "log.initial.task.delay.ms", "0")
                     .set(id, "log.cleaner.backoff.ms", "100")
                     .set(id, "offsets.topic.num.partitions", "1")
                     .set(id, "share.coordinator.state.topic.num.partitions", "3")

@@ -135,6 +135,34 @@ class QueueRetentionTest {
     }
 
     @Test
+    void jobsThatGetFinishedOffsetsAfterAnUncleanElectionAreKept(@TempDir Path directory) throws Exception {
+        try (var it = QueueCluster.withOneCoordinator(directory, 3)) {
+            it.create(
+                    "jobs",
+                    List.of(2, 3),
+                    Map.of(HEADERS, "true", "min.insync.replicas", "1", "unclean.leader.election.enable", "true"));
+            it.begin("jobs");
+            it.nodes.stop(3);
+            List<String> lost = JOBS.stream().map(job -> "lost-" + job).toList();
+            it.send("jobs", 0, lost, 0, Map.of());
+            it.assertDelivers("jobs", lost);
+            it.nodes.stop(2);
+            // The coordinator has idle queues loaded 10 s after its start.
+            it.nodes.stop(1);
+            it.nodes.begin(1);
+            it.nodes.begin(3);
+            it.send("jobs", 0, JOBS, JOB_BYTES, Map.of());
+
+            it.set(TOPIC, "jobs", "retention.bytes", "1");
+
+            Partition jobs = partition(it, 3, "jobs");
+            Await.until("the hazard", () -> held(it, 3).contains("jobs") || isReduced(jobs));
+            assertThat(jobs.logStartOffset()).isZero();
+            it.assertDelivers("jobs", JOBS);
+        }
+    }
+
+    @Test
     void aDeadLetterIsWrittenToAFullDiskAndReleasesRetention(@TempDir Path directory) throws Exception {
         try (var it = new QueueCluster(directory, 1)) {
             it.create("dlq.jobs", List.of(1), Map.of("errors.deadletterqueue.group.enable", "true"));

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param sequence rises with each write, so that the coordinator ignores a late one
 /// @param delays null unless the group follows due times
 /// @param writtenAt null below level 9
-public record QueueState(
+record QueueState(
         long sequence,
         long dead,
         long expired,
@@ -82,16 +82,6 @@ public record QueueState(
             throw new UncheckedIOException(e);
         }
         return header.toByteString().concat(encoded.substring(SEQUENCE_END));
-    }
-
-    /// Whether the stored bytes may describe delayed records that are still waiting.
-    public static boolean mayHaveDelays(ByteString bytes) {
-        try {
-            return decode(bytes).delays() != null;
-        } catch (IOException _) {
-            // The partition's leader reports the cause when it loads the state.
-            return true;
-        }
     }
 
     /// @throws IOException if the bytes are corrupt or of a newer release

@@ -404,10 +404,7 @@ public final class SharePartition implements PartitionWatcher {
             long logEnd = partition.logEndOffset();
             LeaderEpochHistory epochs = partition.log().leaderEpochs();
             WriterPosition writer = state.queue().writtenAt();
-            // A group that has passed the position was plain in between, and did not update it.
-            validEnd = writer == null || state.startOffset() > writer.highWatermark()
-                    ? logEnd
-                    : writer.validEnd(epochs, logEnd);
+            validEnd = writer == null ? logEnd : writer.validEnd(state.startOffset(), epochs, logEnd);
             recentEpochs = WriterPosition.recent(epochs, leaderEpoch, logEnd);
         } catch (ApiException | StorageException e) {
             loadLater(String.valueOf(e.getMessage()));
@@ -489,11 +486,12 @@ public final class SharePartition implements PartitionWatcher {
         write();
     }
 
-    /// Stores the start offset of a work queue if the coordinator may have a lower one.
+    /// Stores the state of a work queue if the coordinator may have a lower start offset, or lacks the position.
     void saveStart() {
         boolean unsaved;
         synchronized (this) {
-            unsaved = records instanceof QueueRecords queued && (failedWrites > 0 || queued.hasUnsavedStart());
+            unsaved = records instanceof QueueRecords queued
+                    && (failedWrites > 0 || queued.hasUnsavedStart() || (storesPosition() && !stored.hasPosition()));
         }
         if (unsaved) {
             save();
@@ -523,9 +521,12 @@ public final class SharePartition implements PartitionWatcher {
                     : records.snapshot(
                             now.stream().flatMap(it -> it.spans().stream()).toList());
         }
-        boolean withPosition = queue != null && services.settings().level().isAtLeast(MoldauVersion.LEVEL_9);
-        stored.write(snapshot, withPosition ? new WriterPosition(partition.highWatermark(), recentEpochs) : null)
+        stored.write(snapshot, storesPosition() ? new WriterPosition(partition.highWatermark(), recentEpochs) : null)
                 .thenAccept(answer -> written(now, answer));
+    }
+
+    private boolean storesPosition() {
+        return queue != null && services.settings().level().isAtLeast(MoldauVersion.LEVEL_9);
     }
 
     private void written(List<Unwritten> now, Answer answer) {

@@ -38,6 +38,8 @@ final class StoredState {
     /// Writes follow each other, so these need no lock.
     private volatile QueueWriteTerms terms = QueueWriteTerms.NONE;
 
+    private volatile boolean hasPosition;
+
     StoredState(ShareGroupState state, SharePartition.Key key, int leaderEpoch) {
         this.state = state;
         this.key = key;
@@ -50,12 +52,18 @@ final class StoredState {
     boolean begin(Loaded.Found found, long logEnd) {
         boolean beyond = found.startOffset() > logEnd || found.runs().stream().anyMatch(run -> run.last() >= logEnd);
         stateEpoch = found.stateEpoch();
+        hasPosition = found.queue().writtenAt() != null;
         terms = new QueueWriteTerms(found.queue().sequence() > 0, beyond ? logEnd : -1);
         return beyond;
     }
 
     int stateEpoch() {
         return stateEpoch;
+    }
+
+    /// Whether the state that was last read or sent has a [WriterPosition].
+    boolean hasPosition() {
+        return hasPosition;
     }
 
     /// Whether nobody has reset or deleted the state of a work queue since it was loaded.
@@ -130,6 +138,7 @@ final class StoredState {
                     position == null ? snapshot.queue() : QueueState.withPosition(snapshot.queue(), position),
                     data::addUnknownTaggedField);
             terms.put(data::addUnknownTaggedField);
+            hasPosition = position != null;
         }
         return state.write(new WriteShareGroupStateRequestData()
                         .setGroupId(key.groupId())

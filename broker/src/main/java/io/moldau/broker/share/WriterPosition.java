@@ -21,7 +21,13 @@ record WriterPosition(long highWatermark, LeaderEpochHistory epochs) {
 
     /// Up to where the stored state is valid for that log. After an unclean election, later offsets may already belong
     /// to other records. As for a follower, that is the earlier end of the last epoch that both have (KIP-279).
-    long validEnd(LeaderEpochHistory log, long logEnd) {
+    ///
+    /// @param startOffset of that state
+    long validEnd(long startOffset, LeaderEpochHistory log, long logEnd) {
+        if (startOffset > highWatermark) {
+            // The group was plain in between, and did not update the position.
+            return logEnd;
+        }
         long common = highWatermark;
         int epoch = Math.min(epochs.latestEpoch(), log.latestEpoch());
         while (epoch >= 0) {

@@ -39,7 +39,29 @@ class QueueStateTest {
     void theStateIsValidUpToWhereTheLogDiverges(String name, String epochs, long highWatermark, long expected) {
         var writer = new WriterPosition(highWatermark, history(epochs));
 
-        assertThat(writer.validEnd(history("2@10 3@20 6@50"), 100)).as(name).isEqualTo(expected);
+        assertThat(writer.validEnd(0, history("2@10 3@20 6@50"), 100)).as(name).isEqualTo(expected);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "a start before the divergence, 40, 40",
+        "a start after the divergence,  60, 50",
+        "a group that was plain since,  70, 70"
+    })
+    void retentionTrustsAStartOnlyUpToWhereTheLogDiverges(String name, long start, long expected) {
+        var position = new WriterPosition(60, history("3@20"));
+        ByteString queue = QueueState.withPosition(new QueueState(7, 0, 0, null).encode(), position);
+
+        assertThat(StoredStart.of(start, queue).offsetIn(history("3@20 6@50"), 100))
+                .as(name)
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void anUnreadableStateHoldsAllRecords() {
+        assertThat(StoredStart.of(9, ByteString.fromHex("03"))).isEqualTo(new StoredStart(-1, true, ByteString.EMPTY));
+        assertThat(new StoredStart(9, false, ByteString.fromHex("ff")).offsetIn(history("1@0"), 100))
+                .isEqualTo(-1);
     }
 
     private static LeaderEpochHistory history(String text) {

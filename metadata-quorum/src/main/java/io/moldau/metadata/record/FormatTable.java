@@ -324,7 +324,7 @@ final class FormatTable {
             // Level 9: the start offsets that retention waits for
             row(LEVEL_9, "ShareStartsRequest.Partition", "topic_id partition"),
             row(LEVEL_9, "ShareStartsRequest", "partitions"),
-            row(LEVEL_9, "ShareStartsResponse.Start", "index offset delays"),
+            row(LEVEL_9, "ShareStartsResponse.Start", "index offset delays position"),
             row(LEVEL_9, "ShareStartsResponse.Group", "group_id starts"),
             row(LEVEL_9, "ShareStartsResponse", "shards groups"));
 

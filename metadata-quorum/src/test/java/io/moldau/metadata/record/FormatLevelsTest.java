@@ -69,7 +69,7 @@ class FormatLevelsTest {
             MoldauVersion.LEVEL_8,
             4L,
             MoldauVersion.LEVEL_9,
-            15L);
+            16L);
 
     @Test
     void everyMessageFieldAndEnumValueHasALevel() throws IOException {

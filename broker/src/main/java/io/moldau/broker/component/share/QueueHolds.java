@@ -13,11 +13,13 @@ import io.moldau.broker.replica.HostedPartition;
 import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.PartitionRegistry;
 import io.moldau.broker.share.SharePartitions;
+import io.moldau.common.ApiException;
 import io.moldau.common.MoldauVersion;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.RemovalGate;
 import io.moldau.log.dir.LogDirs;
+import io.moldau.log.storage.StorageException;
 import io.moldau.metadata.image.ConfigResource;
 import io.moldau.metadata.image.ConfigurationsImage;
 import io.moldau.metadata.image.MetadataImage;
@@ -41,7 +43,8 @@ public final class QueueHolds implements RemovalGate {
     private static final int MAX_PARTITIONS = 1_000;
     private static final long TIMEOUT_MS = 3_000;
 
-    private record Removal(PartitionLog log, Kind kind) {
+    /// @param truncations after another one, the permitted offsets may belong to other records
+    private record Removal(PartitionLog log, long truncations, Kind kind) {
         ShareStarts.Target target() {
             return new ShareStarts.Target(log.topicId(), log.topicPartition().partition());
         }
@@ -94,9 +97,16 @@ public final class QueueHolds implements RemovalGate {
     @Override
     public synchronized long permittedEnd(PartitionLog log, Kind kind, long wantedEnd) {
         boolean waits = wantedEnd != NOTHING && mayHaveQueue(log, node.image());
-        long permitted = permits.want(
-                new Removal(log, kind), waits ? wantedEnd : NOTHING, node.time().nanoseconds());
+        var removal = new Removal(log, truncations(log), kind);
+        long permitted =
+                permits.want(removal, waits ? wantedEnd : NOTHING, node.time().nanoseconds());
         return waits ? permitted : wantedEnd;
+    }
+
+    private long truncations(PartitionLog log) {
+        return partitions.get(log.topicPartition()) instanceof HostedPartition.Online(Partition partition)
+                ? partition.committedTruncations()
+                : -1;
     }
 
     /// Settings do not rule one out: a group keeps its delayed records when `moldau.queue.headers` is removed.
@@ -117,7 +127,7 @@ public final class QueueHolds implements RemovalGate {
     }
 
     @SuppressWarnings("ReferenceEquality") // The image is replaced when a setting changes.
-    private Set<String> queueGroups(MetadataImage image) {
+    private synchronized Set<String> queueGroups(MetadataImage image) {
         if (image.configs() != seenConfigs) {
             var settings = new DynamicShareGroupSettings(node.resolver(), () -> image);
             seenConfigs = image.configs();
@@ -153,7 +163,8 @@ public final class QueueHolds implements RemovalGate {
     private boolean isObsolete(Removal removal) {
         PartitionLog log = removal.log();
         if (!(partitions.get(log.topicPartition()) instanceof HostedPartition.Online(Partition partition))
-                || !log.equals(partition.log())) {
+                || !log.equals(partition.log())
+                || partition.committedTruncations() != removal.truncations()) {
             return true;
         }
         return switch (removal.kind()) {
@@ -202,7 +213,7 @@ public final class QueueHolds implements RemovalGate {
                 .thenRunAsync(
                         () -> {
                             responses.forEach(it -> starts.add(it.join()));
-                            apply(due, starts);
+                            due.forEach(it -> apply(it, starts));
                         },
                         node.background());
     }
@@ -232,22 +243,31 @@ public final class QueueHolds implements RemovalGate {
         }
     }
 
-    private synchronized void apply(List<Request<Removal>> requests, ShareStarts starts) {
+    /// Not under the monitor: reading a log's epochs can wait for its lock, under which retention calls this gate.
+    private void apply(Request<Removal> request, ShareStarts starts) {
+        Removal removal = request.key();
+        PartitionLog log = removal.log();
         MetadataImage image = node.image();
-        Set<String> groups = queueGroups(image);
-        for (var request : requests) {
-            Removal removal = request.key();
-            Verdict verdict = starts.judge(removal.target(), request.wantedEnd(), headers(removal, image), groups);
+        ShareStarts.Replica replica;
+        try {
+            replica = new ShareStarts.Replica(
+                    removal.target(), headers(removal, image), log.leaderEpochs(), log.logEndOffset());
+        } catch (ApiException | StorageException e) {
+            LOG.debug("A removal waits until its log is readable partition={}", log.topicPartition(), e);
+            return;
+        }
+        Verdict verdict = starts.judge(replica, request.wantedEnd(), queueGroups(image));
+        synchronized (this) {
             permits.apply(request, verdict, node.time().nanoseconds());
-            // Also if it is still held: a raised retention or DeleteRecords may have ended the need.
-            if (removal.kind() == Kind.RETENTION) {
-                logs.maintenance().requestRetention(removal.log());
-            }
-            if (verdict instanceof Verdict.Known known) {
-                known.groups().stream()
-                        .filter(group -> starts.hasState(group, removal.target()))
-                        .forEach(group -> load(group, removal.log()));
-            }
+        }
+        // Also if it is still held: a raised retention or DeleteRecords may have ended the need.
+        if (removal.kind() == Kind.RETENTION) {
+            logs.maintenance().requestRetention(log);
+        }
+        if (verdict instanceof Verdict.Known known) {
+            known.groups().stream()
+                    .filter(group -> starts.hasState(group, removal.target()))
+                    .forEach(group -> load(group, log));
         }
     }
 

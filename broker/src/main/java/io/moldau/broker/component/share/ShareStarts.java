@@ -1,13 +1,16 @@
 package io.moldau.broker.component.share;
 
+import com.google.protobuf.ByteString;
 import io.moldau.broker.coordinator.share.SharePartitionKey;
+import io.moldau.broker.share.StoredStart;
 import io.moldau.common.Uuid;
+import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.metadata.message.ShareStartsRequest;
 import io.moldau.metadata.message.ShareStartsResponse;
 import io.moldau.metadata.record.MetadataRecords;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,6 +24,7 @@ import java.util.stream.Stream;
 /// Combines the share coordinators' responses to one request, and decides from them what may be removed. Pure; for one
 /// thread at a time.
 final class ShareStarts {
+    private static final List<StoredStart> NOT_BEGUN = List.of(new StoredStart(0, false, ByteString.EMPTY));
 
     record Target(Uuid topicId, int partition) {
         private Target first() {
@@ -38,6 +42,9 @@ final class ShareStarts {
         UNSET
     }
 
+    /// The log from which records are to be removed.
+    record Replica(Target target, Headers headers, LeaderEpochHistory epochs, long logEnd) {}
+
     sealed interface Verdict {
         /// A coordinator that may have the state of a work queue has not responded.
         ///
@@ -52,8 +59,9 @@ final class ShareStarts {
     private final List<Target> targets;
     private final int shardCount;
     private final Set<Integer> missingShards = new TreeSet<>();
-    private final Map<Target, Map<String, Long>> offsets = new HashMap<>();
-    private final Map<Target, Set<String>> groupsWithDelays = new HashMap<>();
+
+    /// By group. Two brokers can report a shard while its leader changes.
+    private final Map<Target, Map<String, List<StoredStart>>> starts = new HashMap<>();
 
     /// @param shardCount the partitions of `__share_group_state`
     ShareStarts(Collection<Target> partitions, int shardCount) {
@@ -77,41 +85,42 @@ final class ShareStarts {
     void add(ShareStartsResponse response) {
         for (var group : response.getGroupsList()) {
             for (var start : group.getStartsList()) {
-                Target target = targets.get(start.getIndex());
-                // Two brokers can report a shard while its leader changes.
-                offsets.computeIfAbsent(target, _ -> new HashMap<>())
-                        .merge(group.getGroupId(), start.getOffset(), Math::min);
-                if (start.getDelays()) {
-                    groupsWithDelays
-                            .computeIfAbsent(target, _ -> new HashSet<>())
-                            .add(group.getGroupId());
-                }
+                starts.computeIfAbsent(targets.get(start.getIndex()), _ -> new HashMap<>())
+                        .computeIfAbsent(group.getGroupId(), _ -> new ArrayList<>())
+                        .add(new StoredStart(start.getOffset(), start.getDelays(), start.getPosition()));
             }
         }
         response.getShardsList().forEach(missingShards::remove);
     }
 
     /// @param queueGroups those whose own settings make them work queues
-    Verdict judge(Target target, long wantedEnd, Headers headers, Set<String> queueGroups) {
+    Verdict judge(Replica replica, long wantedEnd, Set<String> queueGroups) {
+        Target target = replica.target();
         if (!missingShards.isEmpty()) {
             var unknown = queueGroups.stream()
                     .filter(it -> isMissing(it, target) || isMissing(it, target.first()))
                     .collect(Collectors.toCollection(TreeSet::new));
-            if (headers != Headers.UNSET || !unknown.isEmpty()) {
+            if (replica.headers() != Headers.UNSET || !unknown.isEmpty()) {
                 return new Verdict.Unknown(unknown);
             }
         }
-        var starts = new TreeMap<>(offsets.getOrDefault(target, Map.of()));
-        offsets.getOrDefault(target.first(), Map.of()).keySet().forEach(group -> starts.putIfAbsent(group, 0L));
-        Set<String> withDelays = groupsWithDelays.getOrDefault(target, Set.of());
-        starts.keySet().removeIf(it -> headers != Headers.ON && !queueGroups.contains(it) && !withDelays.contains(it));
-        starts.values().removeIf(offset -> offset >= wantedEnd);
-        return new Verdict.Known(starts.values().stream().reduce(wantedEnd, Math::min), starts.navigableKeySet());
+        var groups = new HashMap<>(starts.getOrDefault(target, Map.of()));
+        starts.getOrDefault(target.first(), Map.of()).keySet().forEach(group -> groups.putIfAbsent(group, NOT_BEGUN));
+        var holding = new TreeMap<String, Long>();
+        groups.forEach((group, reported) -> {
+            for (StoredStart start : reported) {
+                if (replica.headers() == Headers.ON || queueGroups.contains(group) || start.delays()) {
+                    holding.merge(group, start.offsetIn(replica.epochs(), replica.logEnd()), Math::min);
+                }
+            }
+        });
+        holding.values().removeIf(offset -> offset >= wantedEnd);
+        return new Verdict.Known(holding.values().stream().reduce(wantedEnd, Math::min), holding.navigableKeySet());
     }
 
     /// Whether the group's state can be loaded.
     boolean hasState(String groupId, Target target) {
-        return offsets.getOrDefault(target, Map.of()).containsKey(groupId);
+        return starts.getOrDefault(target, Map.of()).containsKey(groupId);
     }
 
     private boolean isMissing(String groupId, Target target) {

@@ -5,7 +5,7 @@ import io.moldau.broker.coordinator.share.ShareCoordinator;
 import io.moldau.broker.coordinator.share.SharePartitionKey;
 import io.moldau.broker.request.NodeRequest;
 import io.moldau.broker.request.NodeRequestHandler;
-import io.moldau.broker.share.QueueState;
+import io.moldau.broker.share.StoredStart;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.acl.AclOperation;
@@ -78,14 +78,20 @@ public record ShareStartsService(ShareCoordinator coordinator, Executor backgrou
         for (var offsets : byShard.values()) {
             offsets.forEach((key, start) -> groups.computeIfAbsent(
                             key.groupId(), id -> Group.newBuilder().setGroupId(id))
-                    .addStarts(Start.newBuilder()
-                            .setIndex(Objects.requireNonNull(indexes.get(target(key))))
-                            .setOffset(start.offset())
-                            .setDelays(QueueState.mayHaveDelays(start.queue()))));
+                    .addStarts(message(Objects.requireNonNull(indexes.get(target(key))), start)));
         }
         var response = ShareStartsResponse.newBuilder().addAllShards(byShard.keySet());
         groups.values().forEach(response::addGroups);
         return response.build();
+    }
+
+    private static Start.Builder message(int index, ShareCoordinator.Start start) {
+        var stored = StoredStart.of(start.offset(), start.queue());
+        return Start.newBuilder()
+                .setIndex(index)
+                .setOffset(stored.offset())
+                .setDelays(stored.delays())
+                .setPosition(stored.position());
     }
 
     private static ShareStarts.Target target(SharePartitionKey key) {

@@ -9,6 +9,7 @@ import io.moldau.broker.component.share.ShareStarts.Target;
 import io.moldau.broker.component.share.ShareStarts.Verdict;
 import io.moldau.broker.coordinator.share.SharePartitionKey;
 import io.moldau.common.Uuid;
+import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.metadata.message.ShareStartsResponse;
 import java.util.List;
 import java.util.Set;
@@ -42,6 +43,10 @@ class ShareStartsTest {
         return response.build();
     }
 
+    private static ShareStarts.Replica replica(ShareStarts.Headers headers) {
+        return new ShareStarts.Replica(TARGET, headers, LeaderEpochHistory.EMPTY, 100);
+    }
+
     private static Verdict known(long end, String... groups) {
         return new Verdict.Known(end, new TreeSet<>(List.of(groups)));
     }
@@ -59,9 +64,9 @@ class ShareStartsTest {
         starts.add(start("done", OWN, 10));
         starts.add(start("done", FIRST, 0));
 
-        assertThat(starts.judge(TARGET, 10, UNSET, Set.of("slow", "done"))).isEqualTo(known(5, "slow"));
-        assertThat(starts.judge(TARGET, 10, ON, Set.of())).isEqualTo(known(1, "plain", "slow"));
-        assertThat(starts.judge(TARGET, 9, UNSET, Set.of("done"))).isEqualTo(known(9));
+        assertThat(starts.judge(replica(UNSET), 10, Set.of("slow", "done"))).isEqualTo(known(5, "slow"));
+        assertThat(starts.judge(replica(ON), 10, Set.of())).isEqualTo(known(1, "plain", "slow"));
+        assertThat(starts.judge(replica(UNSET), 9, Set.of("done"))).isEqualTo(known(9));
     }
 
     @Test
@@ -72,8 +77,8 @@ class ShareStartsTest {
         starts.add(delayed.build());
         starts.add(start("plain", OWN, 1));
 
-        assertThat(starts.judge(TARGET, 10, OFF, Set.of())).isEqualTo(known(5, "delayed"));
-        assertThat(starts.judge(TARGET, 10, UNSET, Set.of())).isEqualTo(known(5, "delayed"));
+        assertThat(starts.judge(replica(OFF), 10, Set.of())).isEqualTo(known(5, "delayed"));
+        assertThat(starts.judge(replica(UNSET), 10, Set.of())).isEqualTo(known(5, "delayed"));
     }
 
     @Test
@@ -81,7 +86,7 @@ class ShareStartsTest {
         var starts = without(-1);
         starts.add(start("stopped", FIRST, 100));
 
-        assertThat(starts.judge(TARGET, 10, ON, Set.of())).isEqualTo(known(0, "stopped"));
+        assertThat(starts.judge(replica(ON), 10, Set.of())).isEqualTo(known(0, "stopped"));
     }
 
     @Test
@@ -90,9 +95,9 @@ class ShareStartsTest {
                 .mapToObj(it -> new SharePartitionKey("g", TARGET.topicId(), it).statePartition(SHARDS))
                 .toList();
         for (int shard = 0; shard < SHARDS; shard++) {
-            assertThat(without(shard).judge(TARGET, 10, ON, Set.of())).isEqualTo(unknown());
-            assertThat(without(shard).judge(TARGET, 10, OFF, Set.of())).isEqualTo(unknown());
-            assertThat(without(shard).judge(TARGET, 10, UNSET, Set.of("g")))
+            assertThat(without(shard).judge(replica(ON), 10, Set.of())).isEqualTo(unknown());
+            assertThat(without(shard).judge(replica(OFF), 10, Set.of())).isEqualTo(unknown());
+            assertThat(without(shard).judge(replica(UNSET), 10, Set.of("g")))
                     .isEqualTo(ofGroup.contains(shard) ? unknown("g") : known(10));
         }
     }
@@ -100,7 +105,7 @@ class ShareStartsTest {
     @Test
     void theHazardOfAMissingShardNamesTheGroupsThatMakeAPlainTopicWait() {
         int shard = new SharePartitionKey("g", TARGET.topicId(), 0).statePartition(SHARDS);
-        Verdict verdict = without(shard).judge(TARGET, 10, UNSET, Set.of("g"));
+        Verdict verdict = without(shard).judge(replica(UNSET), 10, Set.of("g"));
 
         assertThat(HoldHazards.texts(List.of(new HoldHazards.Hold("logs", verdict)))
                         .values())

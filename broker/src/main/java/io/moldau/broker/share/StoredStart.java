@@ -1,0 +1,47 @@
+package io.moldau.broker.share;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
+import io.moldau.log.epoch.LeaderEpochHistory;
+import java.io.IOException;
+
+/// What retention needs of a share group's stored state in one partition. Pure.
+///
+/// @param offset -1 if the group has not chosen one yet
+/// @param delays whether delayed records may be waiting
+/// @param position an encoded [WriterPosition]; empty if the state has none
+public record StoredStart(long offset, boolean delays, ByteString position) {
+
+    /// Holds all records. The partition's leader reports the cause when it loads that state.
+    private static final StoredStart UNREADABLE = new StoredStart(-1, true, ByteString.EMPTY);
+
+    /// @param queue an encoded [QueueState]; empty for a plain group
+    public static StoredStart of(long offset, ByteString queue) {
+        try {
+            QueueState state = QueueState.decode(queue);
+            ByteString.Output position = ByteString.newOutput();
+            if (state.writtenAt() != null) {
+                CodedOutputStream out = CodedOutputStream.newInstance(position, 128);
+                state.writtenAt().write(out);
+                out.flush();
+            }
+            return new StoredStart(offset, state.delays() != null, position.toByteString());
+        } catch (IOException _) {
+            return UNREADABLE;
+        }
+    }
+
+    /// The offset below which the group has finished the records of this log. After an unclean election that can be
+    /// lower than the stored one, until the new leader has loaded the group.
+    public long offsetIn(LeaderEpochHistory log, long logEnd) {
+        if (position.isEmpty()) {
+            return offset;
+        }
+        try {
+            return Math.min(
+                    offset, WriterPosition.read(position.newCodedInput()).validEnd(offset, log, logEnd));
+        } catch (IOException _) {
+            return UNREADABLE.offset();
+        }
+    }
+}
