@@ -25,7 +25,8 @@ public record StoredStart(long offset, boolean delays, ByteString position) {
                 state.writtenAt().write(out);
                 out.flush();
             }
-            return new StoredStart(offset, state.delays() != null, position.toByteString());
+            QueueState.Delays delays = state.delays();
+            return new StoredStart(offset, delays != null && delays.lowest() < delays.end(), position.toByteString());
         } catch (IOException _) {
             return UNREADABLE;
         }

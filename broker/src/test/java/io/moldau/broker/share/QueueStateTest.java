@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.moldau.log.epoch.LeaderEpochHistory;
 import java.io.IOException;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,6 +55,15 @@ class QueueStateTest {
 
         assertThat(StoredStart.of(start, queue).offsetIn(history("3@20 6@50"), 100))
                 .as(name)
+                .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"99, true", "100, false"})
+    void aStateHasDelaysOnlyWhileADelayedRecordIsUnfinished(long lowest, boolean expected) {
+        var delays = new QueueState.Delays(0, 100, lowest, 5, 5, new TreeMap<>());
+
+        assertThat(StoredStart.of(0, new QueueState(7, 0, 0, delays).encode()).delays())
                 .isEqualTo(expected);
     }
 
