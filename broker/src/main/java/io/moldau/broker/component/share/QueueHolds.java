@@ -264,7 +264,8 @@ public final class QueueHolds implements RemovalGate {
         if (removal.kind() == Kind.RETENTION) {
             logs.maintenance().requestRetention(log);
         }
-        if (verdict instanceof Verdict.Known known) {
+        if ((verdict instanceof Verdict.Incomplete incomplete ? incomplete.others() : verdict)
+                instanceof Verdict.Known known) {
             known.groups().stream()
                     .filter(group -> starts.hasState(group, removal.target()))
                     .forEach(group -> load(group, log));

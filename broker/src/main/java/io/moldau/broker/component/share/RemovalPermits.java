@@ -7,6 +7,8 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +25,15 @@ final class RemovalPermits<K> {
     /// Longer than a coordinator's failover, or than consumers that keep up need for a closed segment.
     static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
+    /// How long a topic without queue settings waits for a coordinator: longer than a failover or a restart.
+    static final long OUTAGE_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+    /// After two default retention intervals without a request, an outage may have ended unnoticed.
+    private static final long OUTAGE_UNOBSERVED_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    /// A series of responses that lack a coordinator.
+    private record Outage(long firstNanos, long lastNanos) {}
+
     record Request<K>(K key, long wantedEnd) {}
 
     private static final class Permit {
@@ -34,9 +45,13 @@ final class RemovalPermits<K> {
         private @Nullable Verdict hold;
 
         private long heldSinceNanos;
+
+        /// The groups that are known to have unfinished records here.
+        private Set<String> holders = Set.of();
     }
 
     private final Map<K, Permit> permits = new LinkedHashMap<>();
+    private @Nullable Outage outage;
 
     /// As [io.moldau.log.RemovalGate#permittedEnd].
     long want(K key, long wantedEnd, long nowNanos) {
@@ -71,11 +86,40 @@ final class RemovalPermits<K> {
     }
 
     void apply(Request<K> request, Verdict verdict, long nowNanos) {
+        long outageNanos = observeOutage(verdict, nowNanos);
         Permit permit = permits.get(request.key());
         if (permit == null || permit.wantedEnd < request.wantedEnd()) {
             return;
         }
+        if (!(verdict instanceof Verdict.Incomplete incomplete)) {
+            // Unknown has a remedy, the removal of the settings, which earlier holders must not defeat.
+            permit.holders = Set.of();
+            decide(permit, request, verdict, nowNanos);
+        } else if (permit.holders.stream().anyMatch(incomplete.isMissing())) {
+            decide(permit, request, new Verdict.Unknown(new TreeSet<>()), nowNanos);
+        } else if (outageNanos >= OUTAGE_NANOS) {
+            decide(permit, request, incomplete.others(), nowNanos);
+        } else {
+            permit.nextRequestNanos = nowNanos + RECHECK_NANOS;
+        }
+    }
+
+    /// @return for how long a coordinator has been missing
+    private long observeOutage(Verdict verdict, long nowNanos) {
+        if (verdict instanceof Verdict.Known) {
+            outage = null;
+            return 0;
+        }
+        long firstNanos = outage == null || nowNanos - outage.lastNanos() > OUTAGE_UNOBSERVED_NANOS
+                ? nowNanos
+                : outage.firstNanos();
+        outage = new Outage(firstNanos, nowNanos);
+        return nowNanos - firstNanos;
+    }
+
+    private void decide(Permit permit, Request<K> request, Verdict verdict, long nowNanos) {
         if (verdict instanceof Verdict.Known known) {
+            permit.holders = known.groups();
             permit.permittedEnd = known.end();
         }
         boolean held = permit.permittedEnd < request.wantedEnd();

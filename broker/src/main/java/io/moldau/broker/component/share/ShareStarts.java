@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -54,6 +55,12 @@ final class ShareStarts {
         /// @param end every work queue has finished the records below it
         /// @param groups those that have unfinished records below the wanted end
         record Known(long end, SortedSet<String> groups) implements Verdict {}
+
+        /// A coordinator has not responded, but no setting suggests that it has a work queue in this partition.
+        ///
+        /// @param others the verdict of the other coordinators
+        /// @param isMissing whether it would have the state of a group
+        record Incomplete(Known others, Predicate<String> isMissing) implements Verdict {}
     }
 
     private final List<Target> targets;
@@ -115,7 +122,9 @@ final class ShareStarts {
             }
         });
         holding.values().removeIf(offset -> offset >= wantedEnd);
-        return new Verdict.Known(holding.values().stream().reduce(wantedEnd, Math::min), holding.navigableKeySet());
+        var known =
+                new Verdict.Known(holding.values().stream().reduce(wantedEnd, Math::min), holding.navigableKeySet());
+        return missingShards.isEmpty() ? known : new Verdict.Incomplete(known, group -> isMissing(group, target));
     }
 
     /// Whether the group's state can be loaded.

@@ -1,12 +1,14 @@
 package io.moldau.broker.component.share;
 
 import static io.moldau.broker.component.share.RemovalPermits.GRACE_NANOS;
+import static io.moldau.broker.component.share.RemovalPermits.OUTAGE_NANOS;
 import static io.moldau.broker.component.share.RemovalPermits.RECHECK_NANOS;
 import static io.moldau.log.RemovalGate.NOTHING;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.component.share.RemovalPermits.Request;
 import io.moldau.broker.component.share.ShareStarts.Verdict;
+import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -57,6 +59,46 @@ class RemovalPermitsTest {
         assertThat(permits.want("log", 5, 0)).isEqualTo(NOTHING);
         permits.apply(late, upTo(20), 0);
         assertThat(permits.want("log", 5, 0)).isEqualTo(NOTHING);
+    }
+
+    private static Verdict without(String group, long end) {
+        return new Verdict.Incomplete(new Verdict.Known(end, new TreeSet<>()), group::equals);
+    }
+
+    @Test
+    void aTopicWithoutQueueSettingsWaitsOutAFailoverOnceForEachOutage() {
+        permits.want("log", 10, 0);
+        permits.apply(request(0), without("g", 10), 0);
+        assertThat(permits.want("log", 10, 0)).isEqualTo(NOTHING);
+        assertThat(permits.heldFor(0, 0)).isEmpty();
+
+        permits.apply(request(OUTAGE_NANOS), without("g", 10), OUTAGE_NANOS);
+        assertThat(permits.want("log", 20, OUTAGE_NANOS)).isEqualTo(10);
+        permits.apply(request(OUTAGE_NANOS), without("g", 20), OUTAGE_NANOS);
+        assertThat(permits.want("log", 30, OUTAGE_NANOS)).isEqualTo(20);
+
+        permits.apply(request(OUTAGE_NANOS), upTo(30), OUTAGE_NANOS);
+        permits.want("log", 40, OUTAGE_NANOS);
+        permits.apply(request(OUTAGE_NANOS), without("g", 40), OUTAGE_NANOS);
+        assertThat(permits.want("log", 40, OUTAGE_NANOS)).isEqualTo(30);
+
+        long muchLater = 10 * OUTAGE_NANOS;
+        permits.apply(request(muchLater), without("g", 40), muchLater);
+        assertThat(permits.want("log", 40, muchLater)).isEqualTo(30);
+    }
+
+    @Test
+    void aKnownHoldOutlastsAnyOutageOfItsOwnCoordinator() {
+        permits.want("log", 10, 0);
+        permits.apply(request(0), new Verdict.Known(4, new TreeSet<>(Set.of("g"))), 0);
+        for (long now = OUTAGE_NANOS; now <= 3 * OUTAGE_NANOS; now += OUTAGE_NANOS) {
+            permits.apply(request(now), without("g", 10), now);
+            assertThat(permits.want("log", 10, now)).isEqualTo(4);
+            assertThat(permits.heldFor(0, now).get("log")).isInstanceOf(Verdict.Unknown.class);
+        }
+
+        permits.apply(request(4 * OUTAGE_NANOS), without("other", 10), 4 * OUTAGE_NANOS);
+        assertThat(permits.want("log", 10, 4 * OUTAGE_NANOS)).isEqualTo(10);
     }
 
     @Test

@@ -97,8 +97,14 @@ class ShareStartsTest {
         for (int shard = 0; shard < SHARDS; shard++) {
             assertThat(without(shard).judge(replica(ON), 10, Set.of())).isEqualTo(unknown());
             assertThat(without(shard).judge(replica(OFF), 10, Set.of())).isEqualTo(unknown());
-            assertThat(without(shard).judge(replica(UNSET), 10, Set.of("g")))
-                    .isEqualTo(ofGroup.contains(shard) ? unknown("g") : known(10));
+            Verdict verdict = without(shard).judge(replica(UNSET), 10, Set.of("g"));
+            if (ofGroup.contains(shard)) {
+                assertThat(verdict).isEqualTo(unknown("g"));
+            } else {
+                assertThat(((Verdict.Incomplete) verdict).others()).isEqualTo(known(10));
+            }
+            var incomplete = (Verdict.Incomplete) without(shard).judge(replica(UNSET), 10, Set.of());
+            assertThat(incomplete.isMissing().test("g")).isEqualTo(shard == ofGroup.getLast());
         }
     }
 
@@ -111,6 +117,6 @@ class ShareStartsTest {
                         .values())
                 .singleElement()
                 .asString()
-                .contains("of logs waits", "settings from the groups g.");
+                .contains("of logs waits", "settings from the groups g,");
     }
 }
