@@ -46,7 +46,7 @@ final class RemovalPermits<K> {
 
         private long heldSinceNanos;
 
-        /// The groups that are known to have unfinished records here.
+        /// The groups that had unfinished records here when their coordinators last responded.
         private Set<String> holders = Set.of();
     }
 
@@ -92,8 +92,6 @@ final class RemovalPermits<K> {
             return;
         }
         if (!(verdict instanceof Verdict.Incomplete incomplete)) {
-            // Unknown has a remedy, the removal of the settings, which earlier holders must not defeat.
-            permit.holders = Set.of();
             decide(permit, request, verdict, nowNanos);
         } else if (permit.holders.stream().anyMatch(incomplete.isMissing())) {
             decide(permit, request, new Verdict.Unknown(new TreeSet<>()), nowNanos);

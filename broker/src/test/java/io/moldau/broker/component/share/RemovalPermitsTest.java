@@ -91,6 +91,7 @@ class RemovalPermitsTest {
     void aKnownHoldOutlastsAnyOutageOfItsOwnCoordinator() {
         permits.want("log", 10, 0);
         permits.apply(request(0), new Verdict.Known(4, new TreeSet<>(Set.of("g"))), 0);
+        permits.apply(request(RECHECK_NANOS), new Verdict.Unknown(new TreeSet<>(Set.of("other"))), RECHECK_NANOS);
         for (long now = OUTAGE_NANOS; now <= 3 * OUTAGE_NANOS; now += OUTAGE_NANOS) {
             permits.apply(request(now), without("g", 10), now);
             assertThat(permits.want("log", 10, now)).isEqualTo(4);
