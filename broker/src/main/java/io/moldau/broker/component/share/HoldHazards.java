@@ -49,7 +49,8 @@ final class HoldHazards {
                 + " Bring all partitions of __share_group_state online, with leaders that this broker can reach."
                 + " If that is not possible, remove moldau.queue.headers from those of these topics that have it"
                 + (groups.isEmpty() ? "" : ", and the moldau.share.* settings from the groups " + names(groups))
-                + ", and restart this broker if the hazard stays. That gives up the unfinished records.";
+                + ", and restart this broker if the hazard stays for over two minutes."
+                + " That gives up the unfinished records.";
     }
 
     private static String queue(String group) {

@@ -186,12 +186,11 @@ public final class QueueHolds implements RemovalGate {
                                 .map(it -> new HoldHazards.Hold(it.getKey().topic(), it.getValue()))
                                 .toList()));
         // Without the grace period, in which a producer could fill the disk. A tier's records take no local space.
-        var held = permits.heldFor(0, nowNanos);
-        held.entrySet()
-                .removeIf(it -> it.getKey().kind() == Kind.TIER_RETENTION || it.getValue() instanceof Verdict.Unknown);
+        List<Removal> held = permits.heldByGroups();
         for (var space : logs.spaces()) {
-            space.heldByQueues(held.keySet().stream()
-                    .filter(it -> it.log().space().equals(space))
+            space.heldByQueues(held.stream()
+                    .filter(it ->
+                            it.kind() != Kind.TIER_RETENTION && it.log().space().equals(space))
                     .map(Removal::topic)
                     .collect(Collectors.toSet()));
         }

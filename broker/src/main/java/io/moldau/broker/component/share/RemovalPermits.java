@@ -93,7 +93,12 @@ final class RemovalPermits<K> {
         }
         if (!(verdict instanceof Verdict.Incomplete incomplete)) {
             decide(permit, request, verdict, nowNanos);
-        } else if (permit.holders.stream().anyMatch(incomplete.isMissing())) {
+            return;
+        }
+        var holders = new TreeSet<>(incomplete.others().groups());
+        permit.holders.stream().filter(incomplete.isMissing()).forEach(holders::add);
+        permit.holders = holders;
+        if (holders.stream().anyMatch(incomplete.isMissing())) {
             decide(permit, request, new Verdict.Unknown(new TreeSet<>()), nowNanos);
         } else if (outageNanos >= OUTAGE_NANOS) {
             decide(permit, request, incomplete.others(), nowNanos);
@@ -126,6 +131,14 @@ final class RemovalPermits<K> {
         }
         permit.hold = held ? verdict : null;
         permit.nextRequestNanos = held ? nowNanos + RECHECK_NANOS : nowNanos;
+    }
+
+    /// The removals that wait for a known group, whether or not its coordinator responds now.
+    List<K> heldByGroups() {
+        return permits.entrySet().stream()
+                .filter(it -> !it.getValue().holders.isEmpty())
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     /// The removals that have been held for at least so long, with the reason.

@@ -96,10 +96,23 @@ class RemovalPermitsTest {
             permits.apply(request(now), without("g", 10), now);
             assertThat(permits.want("log", 10, now)).isEqualTo(4);
             assertThat(permits.heldFor(0, now).get("log")).isInstanceOf(Verdict.Unknown.class);
+            assertThat(permits.heldByGroups()).containsExactly("log");
         }
 
         permits.apply(request(4 * OUTAGE_NANOS), without("other", 10), 4 * OUTAGE_NANOS);
         assertThat(permits.want("log", 10, 4 * OUTAGE_NANOS)).isEqualTo(10);
+        assertThat(permits.heldByGroups()).isEmpty();
+    }
+
+    @Test
+    void aHoldThatIsReportedDuringAnotherOutageIsKnownToo() {
+        permits.want("log", 10, 0);
+        var held = new Verdict.Known(4, new TreeSet<>(Set.of("g")));
+        permits.apply(request(0), new Verdict.Incomplete(held, "other"::equals), 0);
+
+        permits.apply(request(OUTAGE_NANOS), without("g", 10), OUTAGE_NANOS);
+
+        assertThat(permits.want("log", 10, OUTAGE_NANOS)).isEqualTo(NOTHING);
     }
 
     @Test
