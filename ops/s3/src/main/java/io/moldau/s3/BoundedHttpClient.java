@@ -60,6 +60,9 @@ final class BoundedHttpClient implements SdkHttpClient {
         private final ExecutableHttpRequest request;
         private volatile boolean aborted;
 
+        /// Guarded by this.
+        private boolean bodyClosed;
+
         Exchange(ExecutableHttpRequest request) {
             this.request = request;
         }
@@ -105,10 +108,24 @@ final class BoundedHttpClient implements SdkHttpClient {
         }
 
         @Override
-        public void abort() {
+        public synchronized void abort() {
             aborted = true;
-            // Closing waits for a read in progress.
-            Thread.startVirtualThread(request::abort);
+            if (!bodyClosed) {
+                // Closing waits for a read in progress.
+                Thread.startVirtualThread(request::abort);
+            }
+        }
+
+        /// After the first close, the JDK can drain the response under the stream's lock, for as long as the server
+        /// keeps sending. So only the first may run on the caller's thread.
+        private synchronized boolean mayCloseBody() {
+            boolean first = !bodyClosed && !aborted;
+            if (aborted) {
+                // The earlier abort may have preceded the response.
+                abort();
+            }
+            bodyClosed = true;
+            return first;
         }
 
         private final class Body extends FilterInputStream {
@@ -129,7 +146,9 @@ final class BoundedHttpClient implements SdkHttpClient {
             @Override
             public void close() throws IOException {
                 end(deadline);
-                in.close();
+                if (mayCloseBody()) {
+                    in.close();
+                }
             }
         }
     }
