@@ -33,11 +33,17 @@ final class BoundedHttpClient implements SdkHttpClient {
     private volatile boolean closed;
 
     BoundedHttpClient(int timeoutMs) {
+        this(
+                timeoutMs,
+                UrlConnectionHttpClient.builder()
+                        .connectionTimeout(Duration.ofMillis(Math.min(timeoutMs, MAX_CONNECT_MS)))
+                        .socketTimeout(Duration.ofMillis(timeoutMs))
+                        .build());
+    }
+
+    BoundedHttpClient(int timeoutMs, SdkHttpClient http) {
         this.timeoutMs = timeoutMs;
-        this.http = UrlConnectionHttpClient.builder()
-                .connectionTimeout(Duration.ofMillis(Math.min(timeoutMs, MAX_CONNECT_MS)))
-                .socketTimeout(Duration.ofMillis(timeoutMs))
-                .build();
+        this.http = http;
         timer.setRemoveOnCancelPolicy(true);
         timer.setKeepAliveTime(1, TimeUnit.SECONDS);
         timer.allowCoreThreadTimeOut(true);
@@ -117,7 +123,7 @@ final class BoundedHttpClient implements SdkHttpClient {
         }
 
         /// After the first close, the JDK can drain the response under the stream's lock, for as long as the server
-        /// keeps sending. So only the first may run on the caller's thread.
+        /// keeps sending. An overlapping close would wait for that lock, so the caller runs only the first.
         private synchronized boolean mayCloseBody() {
             boolean first = !bodyClosed && !aborted;
             if (aborted) {

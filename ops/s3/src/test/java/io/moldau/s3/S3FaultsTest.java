@@ -18,10 +18,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -29,16 +27,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import software.amazon.awssdk.http.HttpExecuteRequest;
-import software.amazon.awssdk.http.SdkHttpMethod;
-import software.amazon.awssdk.http.SdkHttpRequest;
 
 /// What S3's documentation allows and a healthy server never does, from a scripted one on loopback.
 @SuppressWarnings("NullAway.Init") // Each test starts with serve().
@@ -257,52 +251,18 @@ class S3FaultsTest {
         assertThat(Thread.interrupted()).isFalse();
     }
 
-    private void trickle(HttpExchange exchange) throws IOException {
-        exchange.sendResponseHeaders(200, 100_000);
-        while (!ended.isDone()) {
-            exchange.getResponseBody().write(0);
-            exchange.getResponseBody().flush();
-            Await.pass(Duration.ofMillis(20));
-        }
-    }
-
     @Test
     void aResponseThatTricklesTimesOut() throws Exception {
-        serve(300, this::trickle);
+        serve(300, exchange -> {
+            exchange.sendResponseHeaders(200, 100_000);
+            while (!ended.isDone()) {
+                exchange.getResponseBody().write(0);
+                exchange.getResponseBody().flush();
+                Await.pass(Duration.ofMillis(20));
+            }
+        });
 
         assertThat(kindOf(() -> store.get("k", 100_000))).isEqualTo(Kind.UNAVAILABLE);
-    }
-
-    @Test
-    void closingAnAbortedResponseDoesNotWaitWhileTheJdkDrainsIt() throws Exception {
-        serve(this::trickle);
-        Await.until("the end of earlier responses", () -> !isDraining());
-        var get = SdkHttpRequest.builder()
-                .method(SdkHttpMethod.GET)
-                .uri(URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/k"))
-                .build();
-        try (var http = new BoundedHttpClient(3_600_000)) {
-            var request = http.prepareRequest(
-                    HttpExecuteRequest.builder().request(get).build());
-            var body = request.call().responseBody().orElseThrow();
-            request.abort();
-            Await.until("the JDK drains the response", S3FaultsTest::isDraining);
-
-            var closing = new FutureTask<>(() -> {
-                body.close();
-                return true;
-            });
-            Thread.startVirtualThread(closing);
-
-            assertThat(closing).succeedsWithin(Duration.ofSeconds(60));
-        }
-    }
-
-    private static boolean isDraining() {
-        return Thread.getAllStackTraces().values().stream()
-                .flatMap(Arrays::stream)
-                .anyMatch(frame -> frame.getClassName().endsWith(".MeteredStream")
-                        && frame.getMethodName().equals("skip"));
     }
 
     @Test

@@ -1,0 +1,73 @@
+package io.moldau.s3;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.testing.Await;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import software.amazon.awssdk.http.AbortableInputStream;
+import software.amazon.awssdk.http.ExecutableHttpRequest;
+import software.amazon.awssdk.http.HttpExecuteRequest;
+import software.amazon.awssdk.http.HttpExecuteResponse;
+import software.amazon.awssdk.http.SdkHttpClient;
+import software.amazon.awssdk.http.SdkHttpResponse;
+
+class BoundedHttpClientTest {
+
+    /// Notes the threads that close its one response.
+    private static final class Connection implements SdkHttpClient, ExecutableHttpRequest {
+        private final List<Thread> closers = new CopyOnWriteArrayList<>();
+
+        @Override
+        public ExecutableHttpRequest prepareRequest(HttpExecuteRequest request) {
+            return this;
+        }
+
+        @Override
+        public HttpExecuteResponse call() {
+            var body = new ByteArrayInputStream(new byte[1]) {
+                @Override
+                public void close() {
+                    abort();
+                }
+            };
+            return HttpExecuteResponse.builder()
+                    .response(SdkHttpResponse.builder().statusCode(200).build())
+                    .responseBody(AbortableInputStream.create(body))
+                    .build();
+        }
+
+        @Override
+        public void abort() {
+            closers.add(Thread.currentThread());
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theCallerClosesAResponseOnlyIfNothingElseHas(boolean aborted) throws IOException {
+        var connection = new Connection();
+        try (var http = new BoundedHttpClient(3_600_000, connection)) {
+            var request = http.prepareRequest(HttpExecuteRequest.builder().build());
+            var body = request.call().responseBody().orElseThrow();
+            if (aborted) {
+                request.abort();
+            }
+
+            body.close();
+            body.close();
+
+            Await.until("the end of the connection", () -> !connection.closers.isEmpty());
+            assertThat(connection.closers)
+                    .filteredOn(Thread.currentThread()::equals)
+                    .hasSize(aborted ? 0 : 1);
+        }
+    }
+}
