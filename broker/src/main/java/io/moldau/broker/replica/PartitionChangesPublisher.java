@@ -36,9 +36,7 @@ public final class PartitionChangesPublisher implements MetadataPublisher {
         LocalReplicaChanges changes = delta.topicsDelta().localChanges(registry.localId());
         boolean mayDelete = !newImage.isRecoveryUnfinished() && !delta.crossesRecovery();
         for (TopicIdPartition gone : changes.deleted()) {
-            PartitionRegistration remaining = newImage.topics()
-                    .partition(gone.topicId(), gone.topicPartition().partition());
-            if (mayDelete && (remaining == null || RemovedReplicas.areRedundant(newImage, remaining))) {
+            if (mayDelete && isUnneeded(gone, delta.base(), newImage)) {
                 registry.delete(gone.topicPartition());
             } else {
                 registry.setAside(gone.topicPartition());
@@ -66,6 +64,20 @@ public final class PartitionChangesPublisher implements MetadataPublisher {
         if (!changes.deleted().isEmpty()) {
             registry.awaitRemovals();
         }
+    }
+
+    private boolean isUnneeded(TopicIdPartition gone, MetadataImage before, MetadataImage now) {
+        PartitionRegistration remaining = now.topics().partition(gone.topicId(), gone.partition());
+        if (remaining == null) {
+            return true;
+        }
+        return RemovedReplicas.areRedundant(now, remaining)
+                && (RemovedReplicas.wasInSync(
+                                registry.localId(),
+                                before.topics().partition(gone.topicId(), gone.partition()),
+                                remaining)
+                        || (registry.get(gone.topicPartition()) instanceof HostedPartition.Online(Partition it)
+                                && RemovedReplicas.descendFrom(it.log(), remaining)));
     }
 
     private TopicSettings settingsOf(

@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 /// Finds the logs that the metadata does not assign to this node when it starts.
 ///
 /// Such a log is deleted only on positive evidence: the metadata lists its topic as deleted, or has moved the partition
-/// to other brokers, of which one leads, and is known to be newer than the log. Every other one is set aside under a
-/// name that ends in `-stray` and kept; [StrayReport] reports those.
+/// to brokers that have its records ([RemovedReplicas]), and is known to be newer than the log. Every other one is set
+/// aside under a name that ends in `-stray` and kept; [StrayReport] reports those.
 ///
 /// Looks once, at the first metadata that is younger than this process's registration. A log that is still being
 /// checked after a crash is looked at when that is over. Runs on the metadata loader's thread, before the partitions
@@ -114,7 +114,8 @@ public final class StrayLogs implements MetadataPublisher {
                 image.liveOrTrashed(log.topicId(), log.topicPartition().partition());
         return partition != null
                 && metadataIsNewer.test(log.logDir(), image)
-                && RemovedReplicas.areRedundant(image, partition);
+                && RemovedReplicas.areRedundant(image, partition)
+                && RemovedReplicas.descendFrom(log, partition);
     }
 
     private List<PartitionLog> strays(MetadataImage image, Predicate<TopicPartition> among) {

@@ -33,6 +33,9 @@ final class BrokerModel {
     /// Whether it may get leaders.
     final boolean leads;
 
+    final boolean lostDirectory;
+
+    /// Whether it gets replicas only from a drain that has no other target.
     final boolean avoided;
     final long maxReplicas;
 
@@ -61,7 +64,8 @@ final class BrokerModel {
         boolean healthy = up && !draining && input.image().cluster().mode(id).shouldLead();
         this.target = healthy && broker != null && broker.takesReplicas();
         this.leads = healthy && broker != null && broker.fullLogDirs().isEmpty();
-        this.avoided = input.avoided().contains(id);
+        this.lostDirectory = input.image().cluster().mode(id).hasLostDirectory();
+        this.avoided = lostDirectory || input.avoided().contains(id);
         this.maxReplicas = broker == null || broker.partitionMemoryBytes() == 0
                 ? Long.MAX_VALUE
                 : (broker.partitionMemoryBytes() - metadataBytes) / MetadataWeight.REPLICA_BYTES;

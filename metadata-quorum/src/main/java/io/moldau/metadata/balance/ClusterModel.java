@@ -95,6 +95,9 @@ final class ClusterModel {
                 return Freedom.NONE;
             }
         }
+        if (replicas.length == 1 && replicas[0].lostDirectory) {
+            return Freedom.REPAIR;
+        }
         Placed placed = registration.placed();
         if (!placed.byBalancer()
                 || placed.cause() == Cause.DRAIN

@@ -30,7 +30,8 @@ final class PartitionModel {
     enum Freedom {
         /// It is being reassigned, is not fully replicated, or a person placed it.
         NONE,
-        /// It was moved for throughput lately: only racks and full disks move it.
+        /// Only racks and full disks move it: it was moved for throughput lately, or its only replica is on a broker
+        /// whose volume may come back.
         REPAIR,
         /// It was moved lately: its leader may change too.
         LEADER,

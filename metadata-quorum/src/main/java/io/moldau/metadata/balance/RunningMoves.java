@@ -148,6 +148,10 @@ public final class RunningMoves {
             if (settings.mode() != BalanceMode.ON) {
                 return "the mode is " + settings.modeOrAdvise().label();
             }
+            if (partition.addingReplicas().stream()
+                    .anyMatch(id -> cluster.mode(id).hasLostDirectory())) {
+                return "its target has lost a log directory";
+            }
         } else if (partition.removingReplicas().stream()
                 .allMatch(id -> cluster.mode(id).takesReplicas())) {
             return "its broker is no longer draining";

@@ -4,6 +4,7 @@ import io.moldau.common.hazard.Hazards;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.controller.op.BrokerHeartbeat;
 import io.moldau.metadata.controller.op.FenceBroker;
+import io.moldau.metadata.controller.op.LostDirectories;
 import io.moldau.metadata.controller.op.RegisterBroker;
 import io.moldau.metadata.controller.op.UnregisterBroker;
 import io.moldau.metadata.event.EventLoop;
@@ -19,6 +20,7 @@ import io.moldau.metadata.message.ReportSilenceResponse;
 import io.moldau.metadata.quorum.MetadataQuorum;
 import io.moldau.wire.message.UnregisterBrokerRequestData;
 import io.moldau.wire.message.UnregisterBrokerResponseData;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -158,7 +160,10 @@ final class BrokerLiveness {
                 boolean live = existing != null
                         && heartbeats.hasValidSession(existing.id(), existing.epoch(), time.nanoseconds());
                 try {
-                    return register.plan(image, request, live);
+                    ControllerResult<RegisterBrokerResponse> result = register.plan(image, request, live);
+                    var records = new ArrayList<>(LostDirectories.marked(image, request, time.milliseconds()));
+                    records.addAll(result.records());
+                    return ControllerResult.of(records, result.response());
                 } finally {
                     processes.takeRefusedClones().forEach(BrokerLiveness.this::cloneRefused);
                 }

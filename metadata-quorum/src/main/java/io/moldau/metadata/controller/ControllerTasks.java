@@ -3,6 +3,7 @@ package io.moldau.metadata.controller;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.controller.op.BalanceLeaders;
 import io.moldau.metadata.controller.op.LeaveFullDirectories;
+import io.moldau.metadata.controller.op.LostDirectories;
 import io.moldau.metadata.controller.op.PermitStop;
 import io.moldau.metadata.controller.op.StoreWriteCounts;
 import io.moldau.metadata.controller.op.TrashPolicy;
@@ -28,6 +29,7 @@ final class ControllerTasks {
                 // Before the balance, which gives nothing to a replica whose disk is full.
                 leaveFullDirectories(parts),
                 endStopPermissions(parts),
+                endLostDirectoryMarks(parts),
                 vacateBrokers(parts),
                 balanceLeaders(parts),
                 expireDelegationTokens(parts),
@@ -87,6 +89,18 @@ final class ControllerTasks {
                 0,
                 image -> !PermitStop.ended(image, p.time().milliseconds()).isEmpty(),
                 image -> ControllerResult.of(PermitStop.ended(image, p.time().milliseconds()), true),
+                _ -> false);
+    }
+
+    private static ControllerTask<Boolean> endLostDirectoryMarks(ControllerParts p) {
+        return new ControllerTask<>(
+                "endLostDirectoryMarks",
+                0,
+                0,
+                image ->
+                        !LostDirectories.expired(image, p.time().milliseconds()).isEmpty(),
+                image -> ControllerResult.of(
+                        LostDirectories.expired(image, p.time().milliseconds()), true),
                 _ -> false);
     }
 

@@ -15,8 +15,15 @@ import java.util.Locale;
 /// @param maintenanceProcess the process that got that permission
 /// @param slow whether the balancer found its disks slow
 /// @param removedDirectories the log directories that a removed broker had
+/// @param lostDirectoryUntilMs until when the balancer avoids a broker that has registered without one of its log
+///     directories, by the controller's clock; 0 if it does not
 public record BrokerMode(
-        State state, long maintenanceUntilMs, Uuid maintenanceProcess, boolean slow, List<Uuid> removedDirectories) {
+        State state,
+        long maintenanceUntilMs,
+        Uuid maintenanceProcess,
+        boolean slow,
+        List<Uuid> removedDirectories,
+        long lostDirectoryUntilMs) {
 
     public static final BrokerMode DEFAULT = new BrokerMode(State.ACTIVE, 0, Uuid.ZERO, false, List.of());
 
@@ -28,6 +35,16 @@ public record BrokerMode(
         REMOVED
     }
 
+    /// Of a node that has lost no directory.
+    public BrokerMode(
+            State state,
+            long maintenanceUntilMs,
+            Uuid maintenanceProcess,
+            boolean slow,
+            List<Uuid> removedDirectories) {
+        this(state, maintenanceUntilMs, maintenanceProcess, slow, removedDirectories, 0);
+    }
+
     public static BrokerMode from(BrokerModeRecord record) {
         State state = record.getRemoved() ? State.REMOVED : record.getDraining() ? State.DRAINING : State.ACTIVE;
         return new BrokerMode(
@@ -37,7 +54,8 @@ public record BrokerMode(
                 record.getSlow(),
                 record.getRemovedDirectoriesList().stream()
                         .map(MetadataRecords::uuid)
-                        .toList());
+                        .toList(),
+                record.getLostDirectoryUntilMs());
     }
 
     public MetadataRecord toRecord(int brokerId) {
@@ -47,13 +65,18 @@ public record BrokerMode(
                 .setRemoved(state == State.REMOVED)
                 .setMaintenanceUntilMs(maintenanceUntilMs)
                 .setMaintenanceProcess(MetadataRecords.id(maintenanceProcess))
-                .setSlow(slow);
+                .setSlow(slow)
+                .setLostDirectoryUntilMs(lostDirectoryUntilMs);
         removedDirectories.forEach(directory -> record.addRemovedDirectories(MetadataRecords.id(directory)));
         return MetadataRecord.newBuilder().setBrokerMode(record).build();
     }
 
     public boolean inMaintenance() {
         return maintenanceUntilMs != 0;
+    }
+
+    public boolean hasLostDirectory() {
+        return lostDirectoryUntilMs != 0;
     }
 
     /// If false, the broker leads only partitions that no other in-sync replica can take.
@@ -66,15 +89,20 @@ public record BrokerMode(
     }
 
     public BrokerMode withState(State next) {
-        return new BrokerMode(next, maintenanceUntilMs, maintenanceProcess, slow, List.of());
+        return new BrokerMode(next, maintenanceUntilMs, maintenanceProcess, slow, List.of(), lostDirectoryUntilMs);
     }
 
     public BrokerMode withSlow(boolean next) {
-        return new BrokerMode(state, maintenanceUntilMs, maintenanceProcess, next, removedDirectories);
+        return new BrokerMode(
+                state, maintenanceUntilMs, maintenanceProcess, next, removedDirectories, lostDirectoryUntilMs);
     }
 
     public BrokerMode withMaintenance(long untilMs, Uuid process) {
-        return new BrokerMode(state, untilMs, process, slow, removedDirectories);
+        return new BrokerMode(state, untilMs, process, slow, removedDirectories, lostDirectoryUntilMs);
+    }
+
+    public BrokerMode withLostDirectory(long untilMs) {
+        return new BrokerMode(state, maintenanceUntilMs, maintenanceProcess, slow, removedDirectories, untilMs);
     }
 
     public BrokerMode withoutMaintenance() {
@@ -85,7 +113,7 @@ public record BrokerMode(
         return new BrokerMode(State.REMOVED, 0, Uuid.ZERO, false, List.copyOf(directories));
     }
 
-    /// How it differs from the default: `draining`, `removed`, `maintenance` and `slow`.
+    /// How it differs from the default: `draining`, `removed`, `maintenance`, `slow` and `lost_directory`.
     public List<String> flags() {
         var flags = new ArrayList<String>();
         if (state != State.ACTIVE) {
@@ -96,6 +124,9 @@ public record BrokerMode(
         }
         if (slow) {
             flags.add("slow");
+        }
+        if (hasLostDirectory()) {
+            flags.add("lost_directory");
         }
         return List.copyOf(flags);
     }

@@ -41,6 +41,7 @@ public final class PartitionChange {
     private boolean requested;
     private boolean newEpoch;
     private boolean newVersion;
+    private boolean startsEmpty;
 
     /// @param active whether a broker may lead
     public PartitionChange(
@@ -79,6 +80,12 @@ public final class PartitionChange {
         lastLeaderEmptied |=
                 partition.leader() == brokerId || partition.lastKnownElr().contains(brokerId);
         return lost(brokerId);
+    }
+
+    /// The only replica's files are gone or were replaced by older ones, and the partition continues without them.
+    public PartitionChange soleReplicaEmptied() {
+        startsEmpty = true;
+        return this;
     }
 
     /// The broker has its replica in that log directory.
@@ -307,7 +314,12 @@ public final class PartitionChange {
         List<Integer> lastKnown = lastKnownElr(choice.leader());
         boolean newLastKnown = !lastKnown.equals(partition.lastKnownElr());
         boolean newRecoveryState = recoveryState != partition.leaderRecoveryState();
+        boolean newUncleanEpoch = rules.storesUncleanEpoch()
+                && (startsEmpty
+                        || choice.unclean()
+                        || (newRecoveryState && recoveryState == LeaderRecoveryState.RECOVERING));
         if (!(newIsr
+                || newUncleanEpoch
                 || newTerm
                 || newReplicas
                 || newDirectory
@@ -349,6 +361,9 @@ public final class PartitionChange {
         }
         if (newRecoveryState) {
             record.setLeaderRecoveryState(recoveryState.toRecord());
+        }
+        if (newUncleanEpoch) {
+            record.setUncleanEpoch(partition.leaderEpoch() + 1);
         }
         return Optional.of(MetadataRecords.of(record.build()));
     }

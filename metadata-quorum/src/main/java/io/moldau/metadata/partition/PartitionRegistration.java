@@ -20,6 +20,8 @@ import java.util.List;
 /// @param leaderEpoch rises with every election, even of the same leader
 /// @param partitionEpoch rises with every change; guards AlterPartition
 /// @param placed who chose the replicas
+/// @param uncleanEpoch the first leader epoch after the last unclean election or loss of the only replica's files, 0 if
+///     none is known. A log that ends in an earlier epoch may have committed records that the replicas lack
 public record PartitionRegistration(
         List<Integer> replicas,
         List<Uuid> directories,
@@ -32,7 +34,38 @@ public record PartitionRegistration(
         LeaderRecoveryState leaderRecoveryState,
         int leaderEpoch,
         int partitionEpoch,
-        Placed placed) {
+        Placed placed,
+        int uncleanEpoch) {
+
+    /// Without an unclean epoch.
+    public PartitionRegistration(
+            List<Integer> replicas,
+            List<Uuid> directories,
+            List<Integer> isr,
+            List<Integer> removingReplicas,
+            List<Integer> addingReplicas,
+            List<Integer> elr,
+            List<Integer> lastKnownElr,
+            int leader,
+            LeaderRecoveryState leaderRecoveryState,
+            int leaderEpoch,
+            int partitionEpoch,
+            Placed placed) {
+        this(
+                replicas,
+                directories,
+                isr,
+                removingReplicas,
+                addingReplicas,
+                elr,
+                lastKnownElr,
+                leader,
+                leaderRecoveryState,
+                leaderEpoch,
+                partitionEpoch,
+                placed,
+                0);
+    }
 
     /// As placed at its creation.
     public PartitionRegistration(
@@ -81,7 +114,8 @@ public record PartitionRegistration(
                 LeaderRecoveryState.of(record.getLeaderRecoveryState()),
                 record.getLeaderEpoch(),
                 record.getPartitionEpoch(),
-                record.hasPlaced() ? Placed.from(record.getPlaced()) : Placed.AT_CREATION);
+                record.hasPlaced() ? Placed.from(record.getPlaced()) : Placed.AT_CREATION,
+                record.getUncleanEpoch());
     }
 
     /// The registration after a change.
@@ -107,7 +141,8 @@ public record PartitionRegistration(
                         : leaderRecoveryState,
                 change.hasLeader() ? leaderEpoch + 1 : leaderEpoch,
                 partitionEpoch + 1,
-                change.hasPlaced() ? Placed.from(change.getPlaced()) : placed);
+                change.hasPlaced() ? Placed.from(change.getPlaced()) : placed,
+                change.hasUncleanEpoch() ? change.getUncleanEpoch() : uncleanEpoch);
     }
 
     public PartitionRecord toRecord(Id topicId, int partitionId) {
@@ -124,7 +159,8 @@ public record PartitionRegistration(
                 .setLeader(leader)
                 .setLeaderRecoveryState(leaderRecoveryState.toRecord())
                 .setLeaderEpoch(leaderEpoch)
-                .setPartitionEpoch(partitionEpoch);
+                .setPartitionEpoch(partitionEpoch)
+                .setUncleanEpoch(uncleanEpoch);
         return (placed.equals(Placed.AT_CREATION) ? record : record.setPlaced(placed.toRecord())).build();
     }
 

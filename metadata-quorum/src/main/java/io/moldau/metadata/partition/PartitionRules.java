@@ -10,12 +10,14 @@ import io.moldau.common.Uuid;
 /// @param uncleanElection the topic's `unclean.leader.election.enable`
 /// @param directories which log directories work, and which have room
 /// @param reports what replicas have reported about their logs
+/// @param storesUncleanEpoch whether the cluster's level has [PartitionRegistration#uncleanEpoch]
 public record PartitionRules(
         boolean eligibleLeaders,
         int minInsyncReplicas,
         boolean uncleanElection,
         Directories directories,
-        Reports reports) {
+        Reports reports,
+        boolean storesUncleanEpoch) {
 
     /// Knows what the replicas of a partition without a leader have reported.
     @FunctionalInterface
@@ -40,6 +42,16 @@ public record PartitionRules(
         default boolean shouldLead(int brokerId) {
             return true;
         }
+    }
+
+    /// Below level 10.
+    public PartitionRules(
+            boolean eligibleLeaders,
+            int minInsyncReplicas,
+            boolean uncleanElection,
+            Directories directories,
+            Reports reports) {
+        this(eligibleLeaders, minInsyncReplicas, uncleanElection, directories, reports, false);
     }
 
     /// No broker reports its logs.

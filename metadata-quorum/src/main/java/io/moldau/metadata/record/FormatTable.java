@@ -1,6 +1,7 @@
 package io.moldau.metadata.record;
 
 import static io.moldau.common.MoldauVersion.LEVEL_0;
+import static io.moldau.common.MoldauVersion.LEVEL_10;
 import static io.moldau.common.MoldauVersion.LEVEL_2;
 import static io.moldau.common.MoldauVersion.LEVEL_3;
 import static io.moldau.common.MoldauVersion.LEVEL_4;
@@ -326,7 +327,12 @@ final class FormatTable {
             row(LEVEL_9, "ShareStartsRequest", "partitions"),
             row(LEVEL_9, "ShareStartsResponse.Start", "index offset delays position"),
             row(LEVEL_9, "ShareStartsResponse.Group", "group_id starts"),
-            row(LEVEL_9, "ShareStartsResponse", "shards groups"));
+            row(LEVEL_9, "ShareStartsResponse", "shards groups"),
+
+            // Level 10: what keeps moves from deleting the only copy of records
+            row(LEVEL_10, "PartitionRecord", "unclean_epoch"),
+            row(LEVEL_10, "PartitionChangeRecord", "unclean_epoch"),
+            row(LEVEL_10, "BrokerModeRecord", "lost_directory_until_ms"));
 
     private FormatTable() {}
 

@@ -9,6 +9,7 @@ import io.moldau.metadata.balance.BalancePlanner.Scope;
 import io.moldau.metadata.balance.Blocker.Kind;
 import io.moldau.metadata.balance.LoadedCluster.Load;
 import io.moldau.metadata.controller.TestImages;
+import io.moldau.metadata.image.BrokerMode;
 import io.moldau.metadata.partition.Placed;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.PlacedRecord;
@@ -111,6 +112,18 @@ class BalancePlannerTest {
         var cluster = LoadedCluster.of(2).broker(2, "a", false).drain(2).partitions("t", 1, GIB, 0, 2, 0);
 
         assertThat(cluster.plan().moves()).extracting(Move::to).containsExactly(List.of(1, 0));
+    }
+
+    @Test
+    void aBrokerThatHasLostADirectoryIsOnlyTheLastTargetOfADrain() {
+        var cluster = LoadedCluster.of(3)
+                .replay(BrokerMode.DEFAULT.withLostDirectory(1).toRecord(2))
+                .partitions("t", 8, GIB, 0, 0)
+                .partitions("t", 8, GIB, 0, 1);
+
+        assertThat(cluster.plan().moves()).isEmpty();
+        assertThat(cluster.drain(0).plan().moves()).extracting(Move::to).containsOnly(List.of(1));
+        assertThat(cluster.drain(1).plan().moves()).extracting(Move::to).containsOnly(List.of(2));
     }
 
     @Test

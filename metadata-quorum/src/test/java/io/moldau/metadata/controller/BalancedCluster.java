@@ -36,6 +36,7 @@ import io.moldau.metadata.quorum.SimulatedQuorum;
 import io.moldau.metadata.record.FeatureRange;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.testing.MockTime;
+import io.moldau.wire.message.AssignReplicasToDirsRequestData;
 import io.moldau.wire.message.CreateTopicsRequestData;
 import io.moldau.wire.message.CreateTopicsRequestData.CreatableTopic;
 import io.moldau.wire.message.IncrementalAlterConfigsRequestData;
@@ -154,8 +155,33 @@ final class BalancedCluster {
     }
 
     void addBroker(int id) {
+        register(TestImages.registration(id, new Uuid(9, id)).toBuilder());
+    }
+
+    /// The broker stops, and starts again on an empty mount point.
+    void restartWithoutVolume(int id) {
+        broker(id).up = false;
+        runUntil("fenced", 30, () -> !image().cluster().isUnfenced(id));
+        var mountPoint = new Uuid(61, id);
+        register(TestImages.registration(id, new Uuid(10, id)).toBuilder()
+                .setLogDirs(0, MetadataRecords.id(mountPoint)));
+        var directory = new AssignReplicasToDirsRequestData.DirectoryData().setId(mountPoint);
+        forEach((key, _) -> directory
+                .topics()
+                .add(new AssignReplicasToDirsRequestData.TopicData()
+                        .setTopicId(key.topicId())
+                        .setPartitions(List.of(new AssignReplicasToDirsRequestData.PartitionData()
+                                .setPartitionIndex(key.partition())))));
+        forward(new AssignReplicasToDirsRequestData()
+                .setBrokerId(id)
+                .setBrokerEpoch(broker(id).epoch)
+                .setDirectories(List.of(directory)));
+    }
+
+    private void register(RegisterBrokerRequest.Builder registration) {
+        int id = registration.getBrokerId();
         var broker = new Broker(id);
-        RegisterBrokerRequest request = TestImages.registration(id, new Uuid(9, id)).toBuilder()
+        RegisterBrokerRequest request = registration
                 .addFeatures(FeatureRange.newBuilder()
                         .setName(MoldauVersion.FEATURE)
                         .setMaxLevel(MoldauVersion.LATEST.level()))

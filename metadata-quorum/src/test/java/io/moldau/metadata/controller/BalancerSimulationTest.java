@@ -114,6 +114,23 @@ class BalancerSimulationTest {
         cluster.runUntil("drained", 15, () -> cluster.drainStatus(3).getReplicas() == 0);
     }
 
+    @Test
+    void nothingMovesToOrFromABrokerWithoutItsVolumeUntilAnOperatorEndsTheMode() {
+        var cluster = new BalancedCluster(1, 2);
+        cluster.createTopic("t", 24, 1, 100 * MIB, 0);
+        cluster.restartWithoutVolume(1);
+        cluster.addBroker(2);
+
+        cluster.run(200);
+        cluster.failOver();
+        cluster.run(200);
+        assertThat(cluster.count(it -> it.replicas().contains(1))).isEqualTo(12);
+        assertThat(cluster.count(it -> it.replicas().contains(2))).isPositive();
+
+        cluster.change(1, UNDRAIN);
+        cluster.runUntil("moved", 600, () -> cluster.count(it -> it.replicas().contains(1)) < 12);
+    }
+
     private static BalancedCluster draining() {
         var cluster = new BalancedCluster(1, 3);
         cluster.createTopic("t", 12, 1, 100 * GIB, 10 * MIB);

@@ -49,27 +49,18 @@ class FormatLevelsTest {
             OperatorProto.getDescriptor());
 
     /// Types and members in the rows of each released level, counted when it was released.
-    private static final Map<MoldauVersion, Long> RELEASED = Map.of(
-            LEVEL_0,
-            379L,
-            LEVEL_1,
-            0L,
-            MoldauVersion.LEVEL_2,
-            176L,
-            MoldauVersion.LEVEL_3,
-            208L,
-            MoldauVersion.LEVEL_4,
-            21L,
-            MoldauVersion.LEVEL_5,
-            0L,
-            MoldauVersion.LEVEL_6,
-            11L,
-            MoldauVersion.LEVEL_7,
-            18L,
-            MoldauVersion.LEVEL_8,
-            4L,
-            MoldauVersion.LEVEL_9,
-            16L);
+    private static final Map<MoldauVersion, Long> RELEASED = Map.ofEntries(
+            Map.entry(LEVEL_0, 379L),
+            Map.entry(LEVEL_1, 0L),
+            Map.entry(MoldauVersion.LEVEL_2, 176L),
+            Map.entry(MoldauVersion.LEVEL_3, 208L),
+            Map.entry(MoldauVersion.LEVEL_4, 21L),
+            Map.entry(MoldauVersion.LEVEL_5, 0L),
+            Map.entry(MoldauVersion.LEVEL_6, 11L),
+            Map.entry(MoldauVersion.LEVEL_7, 18L),
+            Map.entry(MoldauVersion.LEVEL_8, 4L),
+            Map.entry(MoldauVersion.LEVEL_9, 16L),
+            Map.entry(MoldauVersion.LEVEL_10, 6L));
 
     @Test
     void everyMessageFieldAndEnumValueHasALevel() throws IOException {

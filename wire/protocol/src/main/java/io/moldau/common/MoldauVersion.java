@@ -35,7 +35,9 @@ public enum MoldauVersion {
     LEVEL_8,
 
     /// Retention and compaction wait for work queues, whose state has the position of its writer.
-    LEVEL_9;
+    LEVEL_9,
+    /// The metadata records where a partition may have lost records, and which broker has lost a log directory.
+    LEVEL_10;
 
     /// The name of the feature.
     public static final String FEATURE = "moldau.version";
@@ -44,7 +46,7 @@ public enum MoldauVersion {
     public static final MoldauVersion OLDEST = LEVEL_0;
 
     /// The highest level that this release can read and write.
-    public static final MoldauVersion LATEST = LEVEL_9;
+    public static final MoldauVersion LATEST = LEVEL_10;
 
     /// Empty if this release does not know the level.
     public static Optional<MoldauVersion> of(int level) {

@@ -61,8 +61,9 @@ public final class ChangeBroker {
                             + image.cluster().brokerMap().keySet() + ".");
         }
         List<MetadataRecord> records = switch (request.getAction()) {
-            case DRAIN -> removed ? List.of() : become(id, mode, BrokerMode.State.DRAINING);
-            case UNDRAIN -> become(id, mode, BrokerMode.State.ACTIVE);
+            case DRAIN -> removed ? List.of() : become(id, mode, mode.withState(BrokerMode.State.DRAINING));
+            case UNDRAIN ->
+                become(id, mode, mode.withState(BrokerMode.State.ACTIVE).withLostDirectory(0));
             case REMOVE -> {
                 requireEmpty(image, id);
                 // The process of a removed broker ends, and its vote with it.
@@ -84,8 +85,8 @@ public final class ChangeBroker {
                 ChangeBrokerResponse.newBuilder().setChanged(!records.isEmpty()).build());
     }
 
-    private static List<MetadataRecord> become(int id, BrokerMode mode, BrokerMode.State state) {
-        return mode.state() == state ? List.of() : List.of(mode.withState(state).toRecord(id));
+    private static List<MetadataRecord> become(int id, BrokerMode mode, BrokerMode next) {
+        return mode.equals(next) ? List.of() : List.of(next.toRecord(id));
     }
 
     private static void requireEmpty(MetadataImage image, int id) {

@@ -87,11 +87,12 @@ final class LeaderUpdates {
                         || (previous.end() == PreviousRun.End.UNKNOWN && !topicRules.eligibleLeaders());
                 boolean emptied = previous.lacksFiles(brokerId, topic.id(), id, partition);
                 if (isSole(partition, brokerId)) {
-                    if (partition.leader() == brokerId && (emptied || previous.end() != PreviousRun.End.CLEAN)) {
-                        new PartitionChange(partition, topic.id(), id, other -> true, topicRules)
-                                .newEpoch()
-                                .build()
-                                .ifPresent(records::add);
+                    var sole =
+                            new PartitionChange(partition, topic.id(), id, leaderOf(partition), topicRules).newEpoch();
+                    if (emptied) {
+                        sole.soleReplicaEmptied().build().ifPresent(records::add);
+                    } else if (partition.leader() == brokerId && previous.end() != PreviousRun.End.CLEAN) {
+                        sole.build().ifPresent(records::add);
                     }
                     return;
                 }
@@ -113,10 +114,19 @@ final class LeaderUpdates {
             PartitionRules topicRules = rules.of(trashed.settings());
             boolean flushed = rules.isFlushed(trashed.settings()) && !ofBroker.skippedFsyncs(trashed.id());
             trashed.topic().partitions().forEach((id, partition) -> {
-                if (isSole(partition, brokerId) || !isCountedOn(partition, brokerId)) {
+                if (!isSole(partition, brokerId) && !isCountedOn(partition, brokerId)) {
                     return;
                 }
                 PreviousRun previous = ofBroker.forReplica(brokerId, trashed.id(), id, partition);
+                if (isSole(partition, brokerId)) {
+                    if (previous.lacksFiles(brokerId, trashed.id(), id, partition)) {
+                        new PartitionChange(partition, trashed.id(), id, leaderOf(partition), topicRules)
+                                .soleReplicaEmptied()
+                                .build()
+                                .ifPresent(records::add);
+                    }
+                    return;
+                }
                 var change = new PartitionChange(partition, trashed.id(), id, active, topicRules);
                 if (previous.lacksFiles(brokerId, trashed.id(), id, partition)) {
                     change.emptied(brokerId).build().ifPresent(records::add);
@@ -126,6 +136,11 @@ final class LeaderUpdates {
             });
         }
         return records;
+    }
+
+    /// For a change that elects no other leader.
+    private static IntPredicate leaderOf(PartitionRegistration partition) {
+        return id -> id == partition.leader();
     }
 
     private static boolean isCountedOn(PartitionRegistration partition, int brokerId) {

@@ -1,5 +1,6 @@
 package io.moldau.metadata.controller.op;
 
+import io.moldau.common.MoldauVersion;
 import io.moldau.common.Uuid;
 import io.moldau.metadata.controller.ControllerSettings;
 import io.moldau.metadata.controller.ReplicaReports;
@@ -39,7 +40,8 @@ final class TopicRules {
                         // A restore fills the logs at different speeds, so a short one proves no loss.
                         (topicId, partitionId, partition) -> image.backups().isRestoring()
                                 ? ReportedLogs.NONE
-                                : reports.of(image, topicId, partitionId, partition, isFlushed(topicId))),
+                                : reports.of(image, topicId, partitionId, partition, isFlushed(topicId)),
+                        image.features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_10)),
                 image.configs().overrides(ConfigResource.brokerDefault()));
         this.clusterFlushes =
                 flushes(image.configs().overrides(ConfigResource.brokerDefault()), settings.flushedDurability());
@@ -101,7 +103,8 @@ final class TopicRules {
                 !image.isRecoveryUnfinished()
                         && (unclean == null ? rules.uncleanElection() : Boolean.parseBoolean(unclean.strip())),
                 rules.directories(),
-                rules.reports());
+                rules.reports(),
+                rules.storesUncleanEpoch());
     }
 
     /// Values are checked before they get into the log; one that is not a number may come from another release.

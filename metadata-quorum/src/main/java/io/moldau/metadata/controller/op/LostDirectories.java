@@ -1,0 +1,55 @@
+package io.moldau.metadata.controller.op;
+
+import io.moldau.common.MoldauVersion;
+import io.moldau.common.Uuid;
+import io.moldau.metadata.image.BrokerRegistration;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.message.RegisterBrokerRequest;
+import io.moldau.metadata.record.MetadataRecord;
+import io.moldau.metadata.record.MetadataRecords;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/// Marks a broker that registers without a log directory that has replicas. Its volume may only be unmounted, and
+/// mounting it would then hide whatever the balancer has moved there. Pure.
+public final class LostDirectories {
+    /// Time for an operator to notice. The mark has to end by itself, since replacing a disk needs no command.
+    static final long MARK_MS = TimeUnit.DAYS.toMillis(1);
+
+    private LostDirectories() {}
+
+    public static List<MetadataRecord> marked(MetadataImage image, RegisterBrokerRequest request, long nowMs) {
+        int id = request.getBrokerId();
+        BrokerRegistration existing = image.cluster().broker(id);
+        if (existing == null || !image.features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_10)) {
+            return List.of();
+        }
+        Set<Uuid> missing = new HashSet<>(existing.logDirs());
+        MetadataRecords.uuids(request.getLogDirsList()).forEach(missing::remove);
+        missing.remove(Uuid.ZERO);
+        boolean hadReplicas = !missing.isEmpty()
+                && image.topics().topics().stream()
+                        .flatMap(topic -> topic.partitions().values().stream())
+                        .anyMatch(partition -> missing.contains(partition.directory(id)));
+        return hadReplicas
+                ? List.of(image.cluster()
+                        .mode(id)
+                        .withLostDirectory(nowMs + MARK_MS)
+                        .toRecord(id))
+                : List.of();
+    }
+
+    /// The records that end the marks which have expired.
+    public static List<MetadataRecord> expired(MetadataImage image, long nowMs) {
+        var records = new ArrayList<MetadataRecord>();
+        image.cluster().modeMap().forEach((id, mode) -> {
+            if (mode.hasLostDirectory() && mode.lostDirectoryUntilMs() <= nowMs) {
+                records.add(mode.withLostDirectory(0).toRecord(id));
+            }
+        });
+        return records;
+    }
+}
