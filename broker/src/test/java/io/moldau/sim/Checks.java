@@ -23,6 +23,7 @@ final class Checks {
     private final LogChecker logs;
     private final CommitChecker commits;
     private final LeaderChecker leaders;
+    private final MoveChecker reassignments;
     private final MetadataChecker metadata;
     private final GroupChecker groups;
     private final TransactionChecker transactions;
@@ -38,6 +39,7 @@ final class Checks {
         this.logs = new LogChecker(cluster);
         this.commits = new CommitChecker(cluster, logs);
         this.leaders = new LeaderChecker(cluster, logs, commits);
+        this.reassignments = new MoveChecker(cluster, commits);
         this.metadata = new MetadataChecker(cluster);
         this.groups = new GroupChecker(cluster);
         this.transactions = new TransactionChecker(cluster);
@@ -137,6 +139,7 @@ final class Checks {
     void registered(TopicIdPartition id, PartitionRegistration now, @Nullable PartitionRegistration before) {
         if (before != null) {
             Rebalancing.check(cluster, id, before, now);
+            reassignments.registered(id, before, now);
             for (int replica : before.replicas()) {
                 if (!now.replicas().contains(replica)) {
                     logs.mirror(replica, id).takenAway();

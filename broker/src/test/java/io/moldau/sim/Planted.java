@@ -89,6 +89,10 @@ public final class Planted {
 
     public static void doNotForce(Object file) {}
 
+    public static boolean joinAtOnce(Object appends, long endOffset) {
+        return false;
+    }
+
     public static int findLatest(Object entry, int firstSequence, int lastSequence) {
         try {
             int latest = (int) method(entry, "batchCount").invoke(entry) - 1;

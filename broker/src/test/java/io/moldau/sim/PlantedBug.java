@@ -90,6 +90,16 @@ enum PlantedBug {
     NO_FSYNC(
             LogChecker.class,
             new Swap("io/moldau/log/segment/LogSegment", "", "io/moldau/log/storage/LogFile", "force", "doNotForce")),
+    /// An added replica joins the ISR with its copy in the page cache.
+    MOVE_BEFORE_FSYNC(
+            MoveChecker.class,
+            new Swap(
+                    "io/moldau/broker/replica/FollowerAppends",
+                    "tell",
+                    "io/moldau/broker/replica/FollowerAppends",
+                    "mustFlushBeforeJoining",
+                    "joinAtOnce")),
+
     /// Only the latest batch of a producer is known to be a duplicate when it comes again.
     DEDUPE_WINDOW_OF_ONE(
             SimulatedProducer.class,

@@ -48,6 +48,12 @@ final class FollowerAppends {
     /// Whether the balancer is adding this replica, and it is not in sync yet.
     private volatile boolean balancing;
 
+    /// Owned by the mailbox: whether a reassignment is adding this replica, and it is not in sync yet.
+    private boolean beingAdded;
+
+    /// Owned by the mailbox: the current leader takes no replica that ends before this offset into the ISR.
+    private long joinOffset;
+
     /// Owned by the mailbox. By this node's metadata, which is newer than its registration; the leader's may not be.
     private boolean inSync;
 
@@ -81,7 +87,8 @@ final class FollowerAppends {
     void onRegistration(PartitionRegistration registration) {
         int localId = partition.services.localId();
         inSync = registration.isr().contains(localId);
-        balancing = registration.isBalancing() && registration.addingReplicas().contains(localId) && !inSync;
+        beingAdded = registration.addingReplicas().contains(localId) && !inSync;
+        balancing = registration.isBalancing() && beingAdded;
         underReplicated = registration.isr().size() < registration.replicas().size();
         saveCommittingEpoch();
     }
@@ -94,6 +101,7 @@ final class FollowerAppends {
 
     /// Inside the mailbox, before the role changes to follow `leader`.
     void beginFollowing(int leaderEpoch, int leader) {
+        joinOffset = 0;
         // One epoch without a leader lies between two terms of a restarted one; a larger gap may hide another leader.
         if (leaderEpoch > partition.role().leaderEpoch() + 2
                 || (leader != PartitionRegistration.NO_LEADER && leader != fetchedFrom)) {
@@ -126,6 +134,7 @@ final class FollowerAppends {
                         && !(isEssential(records.buffer()) && log.space().claimEssential(size));
                 outcome = carryOut(term, () -> {
                     this.leaderHighWatermark = leaderHighWatermark;
+                    joinOffset = leaderHighWatermark;
                     if (log.view().logEndOffset() == fetchOffset && size > 0 && !paused) {
                         if (isEmpty()) {
                             copying = true;
@@ -438,13 +447,19 @@ final class FollowerAppends {
     /// they are. The leader takes a fetch from behind them for a word about them.
     private void tell(FollowerTerm term, FollowerOutcome outcome, FollowerCallback callback) {
         if (outcome instanceof FollowerOutcome.Position position
-                && partition.flushes.mustFlushFirst(position.logEndOffset())) {
+                && (partition.flushes.mustFlushFirst(position.logEndOffset())
+                        || mustFlushBeforeJoining(position.logEndOffset()))) {
             unforced.addLast(new UnforcedStep(term, position, callback));
             callback.forcing();
             partition.flushes.request();
         } else {
             callback.done(outcome);
         }
+    }
+
+    /// Joining the ISR can end the reassignment, which deletes a replica that fsynced these records long ago.
+    private boolean mustFlushBeforeJoining(long endOffset) {
+        return beingAdded && endOffset >= joinOffset && log.flushedUpTo() < endOffset;
     }
 
     private boolean follows(FollowerTerm term) {
