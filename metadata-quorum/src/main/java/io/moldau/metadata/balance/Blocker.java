@@ -10,8 +10,9 @@ public record Blocker(int brokerId, String partition, Kind kind) {
     public enum Kind {
         REPLICATION_FACTOR("Every other broker that is not draining already has a replica. Add a broker, or lower the"
                 + " replication factor with 'moldau topics alter'."),
-        RACKS("The partition would span fewer racks. Add a broker in this rack, or move the partition with"
-                + " 'moldau topics move'."),
+        RACKS(
+                "The partition would span fewer racks. Add a broker in this rack. To give up the rack, stop this broker first,"
+                        + " or move the partition with 'moldau topics move'."),
         DISK_SPACE("No broker that could take the replica has enough disk space. Free some, or add a broker."),
         MEMORY("No broker that could take the replica has memory for more replicas. Raise the heap, or add a"
                 + " broker."),

@@ -12,7 +12,7 @@ final class Targets {
 
     private Targets() {}
 
-    /// Prefers, in this order: no stuck move lately, more racks, a disk that stays below its target, and the
+    /// Prefers, in this order: a broker that is not avoided, more racks, a disk that stays below its target, and the
     /// fewest bytes, where replicas of the same topic count twice.
     ///
     /// @return null if no broker is allowed
@@ -25,8 +25,8 @@ final class Targets {
             if (!allowed.test(to)) {
                 continue;
             }
-            int rank = (to.avoided ? 4 : 0)
-                    + (partition.rackGain(from, to) > 0 ? 0 : 2)
+            int rank = (to.avoided ? 6 : 0)
+                    + 2 * (1 - partition.rackGain(from, to))
                     + (to.diskShare(partition.bytes) <= BrokerModel.DISK_TARGET ? 0 : 1);
             long load = to.bytes
                     + to.replicas * NOMINAL_BYTES

@@ -108,6 +108,24 @@ class BalancePlannerTest {
     }
 
     @Test
+    void aDrainGivesUpARackOnlyForABrokerThatIsDownAndHasNoNeighbour() {
+        var cluster = new LoadedCluster()
+                .broker(0, "a", false)
+                .broker(1, "a", false)
+                .broker(2, "b", false)
+                .partitions("t", 1, MIB, 0, 0, 2)
+                .drain(2);
+        assertThat(cluster.plan().blockers()).extracting(Blocker::kind).containsExactly(Blocker.Kind.RACKS);
+
+        assertThat(cluster.broker(2, "b", true).plan().moves())
+                .extracting(Move::to)
+                .containsExactly(List.of(0, 1));
+
+        cluster.broker(3, "b", false).partitions("large", 1, GIB, 0, 3);
+        assertThat(cluster.plan().moves()).extracting(Move::to).containsExactly(List.of(0, 3));
+    }
+
+    @Test
     void theOnlyBrokerWithARackCanBeDrained() {
         var cluster = LoadedCluster.of(2).broker(2, "a", false).drain(2).partitions("t", 1, GIB, 0, 2, 0);
 
