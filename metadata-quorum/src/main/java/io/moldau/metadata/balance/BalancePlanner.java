@@ -14,6 +14,8 @@ public final class BalancePlanner {
     /// Which goals a plan serves.
     public enum Scope {
         DRAINS,
+        /// Drains and full disks, which cannot wait for the end of a pause.
+        REPAIRS,
         /// Drains, and what needs no copy.
         LEADERS,
         ALL
@@ -36,6 +38,7 @@ public final class BalancePlanner {
     private static List<Goal> goals(Scope scope) {
         return switch (scope) {
             case DRAINS -> List.of(new DrainGoal());
+            case REPAIRS -> List.of(new DrainGoal(), new DiskGoal());
             case LEADERS -> List.of(new DrainGoal(), new LeaderGoal(false), new ThroughputGoal(false));
             case ALL ->
                 List.of(

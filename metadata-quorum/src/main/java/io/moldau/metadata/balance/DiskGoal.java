@@ -39,7 +39,9 @@ final class DiskGoal implements Goal {
                 cluster,
                 partition,
                 from,
-                it -> it.diskShare(partition.bytes) <= BrokerModel.DISK_TARGET && cluster.mayMove(partition, from, it));
+                it -> cluster.input.reports().containsKey(it.id)
+                        && it.diskShare(partition.bytes) <= BrokerModel.DISK_TARGET
+                        && cluster.mayMove(partition, from, it));
         if (to != null) {
             cluster.move(partition, from, to, why);
         }

@@ -73,8 +73,8 @@ public final class PlanQueue {
         return scope == wanted && !hadMoves;
     }
 
-    private static boolean mayStart(Move move, boolean balances) {
-        return balances || move.cause() == Cause.DRAIN;
+    private boolean mayStart(Move move, boolean balances) {
+        return balances || scope == Scope.REPAIRS || move.cause() == Cause.DRAIN;
     }
 
     /// Removes and returns the moves that start now.

@@ -178,7 +178,7 @@ final class Balancer {
         RunningMoves.Review review = running.review(image, reports, settings, now);
         rate.adjust(!running.isEmpty(), settings, now);
         boolean balances = pause == null && settings.modeOrAdvise().acts();
-        Scope scope = now - quietFromMs < 0 ? Scope.DRAINS : widestScope(image);
+        Scope scope = now - quietFromMs < 0 ? Scope.DRAINS : repairsOnly(now) ? Scope.REPAIRS : widestScope(image);
         if (!planning && plan.isDue(scope, balances, !running.isEmpty(), settings, now)) {
             startPlanning(image, scope);
         }
@@ -191,6 +191,11 @@ final class Balancer {
         if (!work.isEmpty()) {
             apply(work, review.cancel());
         }
+    }
+
+    /// A new controller waits, because replicas that the last one has moved may not be deleted yet.
+    private boolean repairsOnly(long now) {
+        return pause != null && settings.mode() == BalanceMode.ON && now >= settings.settleMs();
     }
 
     private Scope widestScope(MetadataImage image) {

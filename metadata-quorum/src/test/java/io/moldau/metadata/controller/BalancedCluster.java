@@ -86,6 +86,7 @@ final class BalancedCluster {
         boolean up = true;
         boolean reports = true;
         boolean copiesNothing;
+        long diskBytes;
         long diskMicros = 1_000;
         long produceMicros = 2_000;
         long allowance = 1;
@@ -395,6 +396,8 @@ final class BalancedCluster {
                         key, load(key).bytes(), load(key).bytesPerSecond()));
             }
         });
+        long used = report.getTopicsList().stream().mapToLong(topic -> topic.getBytes(0)).sum();
+        report.setDiskTotalBytes(broker.diskBytes).setDiskFreeBytes(Math.max(0, broker.diskBytes - used));
         broker.copies.forEach((key, bytes) -> report.addCopies(LoadedCluster.topicLoad(key, bytes, 0)));
         var _ = active().call(context(), BalanceCalls.LOAD_REPORT, report.build())
                 .thenAccept(response -> {

@@ -131,6 +131,24 @@ class BalancerSimulationTest {
         cluster.runUntil("moved", 600, () -> cluster.count(it -> it.replicas().contains(1)) < 12);
     }
 
+    @Test
+    void aFullDiskIsRelievedWhileAnotherBrokerIsDown() {
+        var cluster = new BalancedCluster(1, 2);
+        cluster.createTopic("t", 20, 1, 100 * MIB, 0);
+        cluster.addBroker(2);
+        cluster.addBroker(3);
+        cluster.broker(2).up = false;
+        cluster.broker(3).reports = false;
+        cluster.broker(0).diskBytes = 1_100 * MIB;
+
+        cluster.run(600);
+
+        assertThat(cluster.status().getState()).isEqualTo("paused");
+        assertThat(cluster.status().getBrokersList())
+                .extracting(BrokerLoad::getReplicas)
+                .containsExactly(9, 11, 0, 0);
+    }
+
     private static BalancedCluster draining() {
         var cluster = new BalancedCluster(1, 3);
         cluster.createTopic("t", 12, 1, 100 * GIB, 10 * MIB);
