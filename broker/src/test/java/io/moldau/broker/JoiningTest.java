@@ -14,6 +14,7 @@ import io.moldau.testing.RunsIn;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,6 +27,8 @@ import org.apache.kafka.clients.admin.QuorumInfo.ReplicaState;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Nodes that join a cluster by naming one of its controllers, and leave it again.
 class JoiningTest {
@@ -215,9 +218,13 @@ class JoiningTest {
         }
     }
 
-    @Test
-    void theFirstNodeEndsIfItFoundsASecondClusterOnAnEmptyDisk() throws Exception {
-        try (TestCluster cluster = first().start()) {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theFirstNodeEndsIfItFoundsASecondClusterOnAnEmptyDisk(boolean sameClusterId) throws Exception {
+        Map<String, String> pinned = sameClusterId ? Map.of("moldau.cluster.id", "4L6g3nShT-eMCtK--X86sw") : Map.of();
+        TestCluster founder = first();
+        pinned.forEach((key, value) -> founder.set(1, key, value));
+        try (TestCluster cluster = founder.start()) {
             join(cluster, 2, "controller", controller(1)).start();
             try (Admin admin = Admin.create(Map.of("bootstrap.servers", client(1)))) {
                 awaitVoters(admin, 1, 2);
@@ -225,11 +232,9 @@ class JoiningTest {
             cluster.stop(1);
 
             var faults = new FaultHandler.Recording();
-            Map<String, String> settings = Map.of(
-                    "log.dirs",
-                    data.resolve("empty").toString(),
-                    "listeners",
-                    "PLAINTEXT://" + client(1) + ",CONTROLLER://" + controller(1));
+            Map<String, String> settings = new HashMap<>(pinned);
+            settings.put("log.dirs", data.resolve("empty").toString());
+            settings.put("listeners", "PLAINTEXT://" + client(1) + ",CONTROLLER://" + controller(1));
             try (Node _ = Node.start(
                     NodeConfig.fromProperties(settings), NodeServices.real().withFaults(faults))) {
                 Await.whileTrue(() -> faults.faults().isEmpty());

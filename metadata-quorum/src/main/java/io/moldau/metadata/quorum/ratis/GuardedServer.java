@@ -134,7 +134,7 @@ final class GuardedServer {
     }
 
     private CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
-        checkAddressee(request.getServerRequest());
+        checkAddressee(request.getServerRequest(), RaftStamp.incarnation(request));
         checkLeader(request.getLeaderTerm(), RaftStamp.incarnation(request));
         if (request.getEntriesCount() > 0) {
             return writes.write(request.getEntries(0).getIndex(), () -> checkedAppend(request));
@@ -166,7 +166,7 @@ final class GuardedServer {
     /// Takes its turn among the writes, as Ratis drops those that are queued when it installs a snapshot.
     private CompletableFuture<InstallSnapshotReplyProto> snapshot(InstallSnapshotRequestProto request)
             throws IOException {
-        checkAddressee(request.getServerRequest());
+        checkAddressee(request.getServerRequest(), RaftStamp.incarnation(request));
         checkLeader(request.getLeaderTerm(), RaftStamp.incarnation(request));
         return writes.write(request.getSnapshotChunk().getTermIndex().getIndex(), () -> {
             guard.check(request);
@@ -202,7 +202,7 @@ final class GuardedServer {
     }
 
     private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
-        checkAddressee(request.getServerRequest());
+        checkAddressee(request.getServerRequest(), RaftStamp.incarnation(request));
         guard.check(request);
         admission.leadershipInDoubt();
         LogPosition candidate = position(request.getCandidateLastEntry());
@@ -237,7 +237,7 @@ final class GuardedServer {
     }
 
     StartLeaderElectionReplyProto startElection(StartLeaderElectionRequestProto request) throws IOException {
-        checkAddressee(request.getServerRequest());
+        checkAddressee(request.getServerRequest(), null);
         checkMayStand();
         return server.startLeaderElection(request);
     }
@@ -256,14 +256,23 @@ final class GuardedServer {
     }
 
     /// Ratis does not check this. After addresses have changed, one voter would be counted as two.
-    private void checkAddressee(RaftRpcRequestProto header) throws IOException {
+    private void checkAddressee(RaftRpcRequestProto header, @Nullable Uuid incarnation) throws IOException {
         String addressee = header.getReplyId().toStringUtf8();
         if (!addressee.equals(server.getId().toString())) {
-            if (!isOwnGroup(header)) {
+            if (!isOwnGroup(header) || isForeign(incarnation)) {
                 admission.addressedByAnotherCluster(addressee);
             }
             throw new IOException("this is controller " + server.getId() + ", not " + addressee);
         }
+    }
+
+    /// With `moldau.cluster.id` set, a cluster that is founded again has the same Raft group.
+    private boolean isForeign(@Nullable Uuid theirs) throws IOException {
+        if (theirs == null || theirs.equals(Uuid.ZERO) || log.supersedes(theirs)) {
+            return false;
+        }
+        Uuid own = log.committedIncarnation();
+        return !own.equals(Uuid.ZERO) && !own.equals(theirs);
     }
 
     private boolean isOwnGroup(RaftRpcRequestProto header) {
