@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// Decides from brokers' reports that one of them hangs, before its session ends.
 ///
 /// A broker's witnesses are the in-sync followers of its partitions and the leaders that have it in their ISR. All
-/// of them must report it. A single witness may itself be the faulty one, so a heartbeat must be overdue too.
+/// of them must report it. A single witness may itself be the faulty one, and witnesses that miss other brokers too
+/// show a fault of the network, so then a heartbeat must be overdue as well.
 /// Each time that a broker is fenced this way, the next time takes twice the silence, which ends flapping.
 ///
 /// Pure: the time comes with each call. Owned by the controller's thread. It holds one report for each broker.
@@ -73,10 +74,11 @@ public final class SilenceReports {
             Set<Integer> witnesses = new TreeSet<>(peers(image.topics(), broker.id()));
             witnesses.removeIf(id -> !image.cluster().isActive(id));
             int count = fencings.getOrDefault(broker.id(), new Fencings(0, 0)).count();
-            boolean enough = witnesses.size() > 1
-                    || (witnesses.size() == 1
-                            && heartbeatAgeMs.applyAsLong(broker.id())
-                                    > request.getHeartbeatIntervalMs() + HEARTBEAT_GRACE_MS);
+            boolean overdue =
+                    heartbeatAgeMs.applyAsLong(broker.id()) > request.getHeartbeatIntervalMs() + HEARTBEAT_GRACE_MS;
+            boolean enough = overdue
+                    ? !witnesses.isEmpty()
+                    : witnesses.size() > 1 && witnesses.stream().allMatch(id -> missesOnlyOne(reports.get(id), image));
             if (enough && witnesses.stream().allMatch(id -> names(reports.get(id), broker, count))) {
                 hung.add(new Hung(broker.id(), broker.epoch(), witnesses));
                 fencings.put(broker.id(), new Fencings(Math.min(count + 1, MAX_DOUBLINGS), nowNanos));
@@ -86,6 +88,14 @@ public final class SilenceReports {
             }
         }
         return hung;
+    }
+
+    private static boolean missesOnlyOne(@Nullable Report report, MetadataImage image) {
+        return report != null
+                && report.request().getSilentList().stream()
+                                .filter(silent -> image.cluster().isActive(silent.getBrokerId()))
+                                .count()
+                        == 1;
     }
 
     private static boolean names(@Nullable Report report, BrokerRegistration broker, int doublings) {

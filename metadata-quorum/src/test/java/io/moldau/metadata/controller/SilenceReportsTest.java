@@ -26,6 +26,7 @@ class SilenceReportsTest {
                     .build())));
     private long nowMs;
     private long heartbeatAgeMs;
+    private boolean missesBroker3;
 
     /// The first replica leads.
     private void partition(int id, Integer... replicas) {
@@ -47,6 +48,9 @@ class SilenceReportsTest {
                 .setHeartbeatIntervalMs(2_000);
         if (silentMs > 0) {
             request.addSilentBuilder().setBrokerId(0).setBrokerEpoch(100).setSilentMs(silentMs);
+        }
+        if (missesBroker3) {
+            request.addSilentBuilder().setBrokerId(3).setBrokerEpoch(103).setSilentMs(1_000);
         }
         return !reports.add(image, request.build(), _ -> heartbeatAgeMs, TimeUnit.MILLISECONDS.toNanos(nowMs))
                 .isEmpty();
@@ -80,6 +84,18 @@ class SilenceReportsTest {
 
         heartbeatAgeMs = 2_600;
         assertThat(report(1, 2_000)).isTrue();
+    }
+
+    @Test
+    void aWitnessThatMissesOtherBrokersTooAlsoNeedsAnOverdueHeartbeat() {
+        partition(0, 0, 1, 2);
+        missesBroker3 = true;
+        report(1, 2_000);
+        missesBroker3 = false;
+        assertThat(report(2, 2_000)).isFalse();
+
+        heartbeatAgeMs = 2_600;
+        assertThat(report(2, 2_000)).isTrue();
     }
 
     @Test

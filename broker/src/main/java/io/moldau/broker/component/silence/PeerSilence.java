@@ -32,6 +32,11 @@ final class PeerSilence {
         return silentMs;
     }
 
+    /// Whether a probe has been without a response since an earlier tick.
+    boolean isSuspect() {
+        return silentMs > PROBE_AFTER_MS;
+    }
+
     /// When the next tick is needed. Nothing can happen before a probe is due.
     long nextTickMs() {
         return silentMs < PROBE_AFTER_MS ? PROBE_AFTER_MS - silentMs : TICK_MS;

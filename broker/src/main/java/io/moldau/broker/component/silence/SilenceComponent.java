@@ -136,7 +136,8 @@ public final class SilenceComponent implements Component, MetadataPublisher, Aut
                 probes++;
                 sends.add(() -> probe(id, peer));
             }
-            if (peer.silentMs() >= timeoutMs) {
+            // Silences that began together reach the timeout at different ticks, and the controller must see them all.
+            if (peer.isSuspect()) {
                 silent.add(ReportSilenceRequest.SilentBroker.newBuilder()
                         .setBrokerId(id)
                         .setBrokerEpoch(peer.brokerEpoch())
@@ -144,6 +145,9 @@ public final class SilenceComponent implements Component, MetadataPublisher, Aut
                         .build());
             }
         });
+        if (silent.stream().allMatch(peer -> peer.getSilentMs() < timeoutMs)) {
+            silent.clear();
+        }
         if (!reporting && (reportedAny || !silent.isEmpty())) {
             reporting = true;
             reportedAny = !silent.isEmpty();
