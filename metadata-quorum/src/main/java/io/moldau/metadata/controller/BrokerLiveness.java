@@ -1,5 +1,7 @@
 package io.moldau.metadata.controller;
 
+import io.moldau.common.Errors;
+import io.moldau.common.ApiException;
 import io.moldau.common.hazard.Hazards;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.controller.op.BrokerHeartbeat;
@@ -49,6 +51,7 @@ final class BrokerLiveness {
     private final BrokerWatch watch;
     private final BrokerProcesses processes = new BrokerProcesses();
     private final SilenceReports silences = new SilenceReports();
+    private final UnheardBrokers unheard = new UnheardBrokers();
     private final AtomicReference<ClusterImage> watched = new AtomicReference<>();
 
     private EventLoop.@Nullable Timer probeTimer;
@@ -81,6 +84,7 @@ final class BrokerLiveness {
 
     void activated(long nowNanos) {
         MetadataImage image = queue.image();
+        unheard.activated(image.cluster().brokerMap().keySet(), nowNanos);
         for (BrokerRegistration broker : image.cluster().brokers()) {
             // Nobody knows what the last controller heard: everyone starts with a full session, and has caught up when
             // it has seen what is known now.
@@ -160,10 +164,18 @@ final class BrokerLiveness {
                 boolean live = existing != null
                         && heartbeats.hasValidSession(existing.id(), existing.epoch(), time.nanoseconds());
                 try {
-                    ControllerResult<RegisterBrokerResponse> result = register.plan(image, request, live);
+                    ControllerResult<RegisterBrokerResponse> result = register.plan(image, request, live, unheard.awaited(time.nanoseconds()));
+                    unheard.heard(request.getBrokerId());
                     var records = new ArrayList<>(LostDirectories.marked(image, request, time.milliseconds()));
                     records.addAll(result.records());
                     return ControllerResult.of(records, result.response());
+                } catch (ApiException e) {
+                    if (existing != null && e.error() == Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE) {
+                        // Its previous registration has to outlast those of the absent brokers.
+                        unheard.heard(existing.id());
+                        heartbeats.touch(existing.id(), existing.epoch(), -1, time.nanoseconds());
+                    }
+                    throw e;
                 } finally {
                     processes.takeRefusedClones().forEach(BrokerLiveness.this::cloneRefused);
                 }
@@ -232,6 +244,7 @@ final class BrokerLiveness {
             heartbeats.register(brokerId, broker.epoch(), queue.image().offset(), now);
         }
         if (broker != null && broker.epoch() == request.getBrokerEpoch()) {
+            unheard.heard(brokerId);
             processes.heard(brokerId, broker.epoch(), request.getWriteCount(), request.getChallenge());
         }
         heartbeats.touch(brokerId, request.getBrokerEpoch(), request.getCurrentMetadataIndex(), now);

@@ -71,7 +71,7 @@ public record PartitionRules(
     }
 
     /// From this size of the ISR on, the high watermark moves and replicas outside the ISR fall behind it.
-    int minIsr(int replicas) {
+    public int minIsr(int replicas) {
         return Math.min(minInsyncReplicas, replicas);
     }
 

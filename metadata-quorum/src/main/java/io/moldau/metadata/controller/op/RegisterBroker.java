@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// Registers a broker's process under its id, fenced at first.
 public final class RegisterBroker {
@@ -51,6 +52,12 @@ public final class RegisterBroker {
     /// @param hasLiveSession whether the process that is registered now was heard of lately
     public ControllerResult<RegisterBrokerResponse> plan(
             MetadataImage image, RegisterBrokerRequest request, boolean hasLiveSession) {
+        return plan(image, request, hasLiveSession, Set.of());
+    }
+
+    /// @param unheard the brokers that have not contacted this controller, see [AbsentPeers]
+    public ControllerResult<RegisterBrokerResponse> plan(
+            MetadataImage image, RegisterBrokerRequest request, boolean hasLiveSession, Set<Integer> unheard) {
         int brokerId = request.getBrokerId();
         check(image, request);
         Uuid incarnation = MetadataRecords.uuid(request.getIncarnationId());
@@ -68,6 +75,7 @@ public final class RegisterBroker {
             if (existing != null && hasLiveSession && !existing.inControlledShutdown()) {
                 checkPredecessorIsGone(existing, request, previous);
             }
+            AbsentPeers.check(image, brokerId, previous, unheard, settings);
             if (request.hasAbandonedLeaderEpoch()) {
                 records.addAll(AbandonedHistory.skip(image, request, epoch));
             }
