@@ -1,7 +1,7 @@
 package io.moldau.metadata.controller;
 
-import io.moldau.common.Errors;
 import io.moldau.common.ApiException;
+import io.moldau.common.Errors;
 import io.moldau.common.hazard.Hazards;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.controller.op.BrokerHeartbeat;
@@ -37,6 +37,7 @@ import org.slf4j.LoggerFactory;
 final class BrokerLiveness {
 
     private static final Logger LOG = LoggerFactory.getLogger(QuorumController.class);
+    private static final long HANDOVER_TIMEOUT_MS = 2_000;
 
     private final int nodeId;
     private final ControllerSettings settings;
@@ -52,10 +53,12 @@ final class BrokerLiveness {
     private final BrokerProcesses processes = new BrokerProcesses();
     private final SilenceReports silences = new SilenceReports();
     private final UnheardBrokers unheard = new UnheardBrokers();
+    private final ControllerReachability reachability = new ControllerReachability();
     private final AtomicReference<ClusterImage> watched = new AtomicReference<>();
 
     private EventLoop.@Nullable Timer probeTimer;
     private EventLoop.@Nullable Timer watchTimer;
+    private boolean handingOver;
     private boolean closed;
 
     BrokerLiveness(
@@ -119,10 +122,47 @@ final class BrokerLiveness {
 
     /// Fences the brokers whose session has ended.
     void tick(long now) {
-        for (BrokerHeartbeats.Expired expired : heartbeats.expired(now)) {
+        List<BrokerHeartbeats.Expired> ended = heartbeats.expired(now);
+        if (handingOver) {
+            return;
+        }
+        if (ended.stream().anyMatch(it -> isUnfenced(it.brokerId(), it.brokerEpoch())) && mayBeUnreachable(now)) {
+            handOver();
+            return;
+        }
+        for (BrokerHeartbeats.Expired expired : ended) {
             crashes.forget(expired.brokerId());
             fence(expired.brokerId(), expired.brokerEpoch(), "its session ended");
         }
+    }
+
+    private boolean mayBeUnreachable(long now) {
+        List<Integer> others = queue.image().cluster().brokers().stream()
+                .filter(broker -> !broker.fenced() && broker.id() != nodeId)
+                .map(BrokerRegistration::id)
+                .toList();
+        long overdueNanos = TimeUnit.MILLISECONDS.toNanos(settings.brokerSessionTimeoutMs()) / 2;
+        return quorum.state().voters().size() > 1
+                && reachability.shouldHandOver(
+                        others,
+                        id -> heartbeats.ageNanos(id, now) >= overdueNanos,
+                        unheard::contains,
+                        quorum.isReachedByVoter(),
+                        now);
+    }
+
+    private void handOver() {
+        LOG.warn(
+                "Most brokers are silent, so this controller may be unreachable and hands over before it fences them: node={}",
+                nodeId);
+        handingOver = true;
+        var _ = CompletableFuture.runAsync(() -> quorum.resign(HANDOVER_TIMEOUT_MS), loop.worker())
+                .whenComplete((_, failure) -> {
+                    if (failure != null) {
+                        LOG.warn("The handover failed: node={}", nodeId, failure);
+                    }
+                    queue.signal(() -> handingOver = false);
+                });
     }
 
     /// Whether this controller has had a heartbeat under the registration, and its session has not ended.
@@ -164,7 +204,8 @@ final class BrokerLiveness {
                 boolean live = existing != null
                         && heartbeats.hasValidSession(existing.id(), existing.epoch(), time.nanoseconds());
                 try {
-                    ControllerResult<RegisterBrokerResponse> result = register.plan(image, request, live, unheard.awaited(time.nanoseconds()));
+                    ControllerResult<RegisterBrokerResponse> result =
+                            register.plan(image, request, live, unheard.awaited(time.nanoseconds()));
                     unheard.heard(request.getBrokerId());
                     var records = new ArrayList<>(LostDirectories.marked(image, request, time.milliseconds()));
                     records.addAll(result.records());

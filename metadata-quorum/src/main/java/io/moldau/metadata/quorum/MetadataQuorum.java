@@ -69,6 +69,11 @@ public interface MetadataQuorum extends AutoCloseable {
     /// Hands leadership to another voter if there is one that can take it; at most `timeoutMs`.
     void resign(long timeoutMs);
 
+    /// Whether another voter's requests reach this leader. Leading proves only the other direction.
+    default boolean isReachedByVoter() {
+        return true;
+    }
+
     /// How far the voters are. Only the leader knows about others.
     default QuorumDescription describe() {
         QuorumState state = state();

@@ -31,6 +31,7 @@ import io.moldau.metadata.message.DrainStatusRequest;
 import io.moldau.metadata.message.DrainStatusResponse;
 import io.moldau.metadata.message.LoadReportRequest;
 import io.moldau.metadata.message.RegisterBrokerRequest;
+import io.moldau.metadata.message.RunEvidence;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.quorum.SimulatedQuorum;
 import io.moldau.metadata.record.FeatureRange;
@@ -51,6 +52,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
@@ -78,6 +80,7 @@ final class BalancedCluster {
     private final Map<String, Load> loads = new HashMap<>();
     private final Set<PartitionKey> wereReplicated = new HashSet<>();
     private long copiedBytes;
+    private int unreachable = -1;
 
     static final class Broker {
         final int id;
@@ -179,6 +182,23 @@ final class BalancedCluster {
                 .setDirectories(List.of(directory)));
     }
 
+    /// The broker was killed, and its next process sends one registration.
+    ///
+    /// @return whether the controller has accepted it
+    boolean tryRegisterAfterKill(int id) {
+        var run = RunEvidence.newBuilder()
+                .setBrokerEpoch(broker(id).epoch)
+                .setSameBoot(true)
+                .setSameFiles(true);
+        try {
+            register(TestImages.registration(id, new Uuid(10, id)).toBuilder().setPreviousRun(run));
+            return true;
+        } catch (CompletionException e) {
+            assertThat(e).hasMessageContaining("have returned or are fenced");
+            return false;
+        }
+    }
+
     private void register(RegisterBrokerRequest.Builder registration) {
         int id = registration.getBrokerId();
         var broker = new Broker(id);
@@ -275,6 +295,15 @@ final class BalancedCluster {
         settle();
     }
 
+    /// From now on no heartbeat reaches the controller that is active now.
+    void blockActiveController() {
+        unreachable = group.leader();
+    }
+
+    int activeController() {
+        return group.leader();
+    }
+
     void run(int seconds) {
         for (int i = 0; i < seconds * 1000 / STEP_MS; i++) {
             act();
@@ -349,6 +378,9 @@ final class BalancedCluster {
     }
 
     private void heartbeat(Broker broker) {
+        if (group.leader() == unreachable) {
+            return;
+        }
         var _ = active().call(
                         context(),
                         BrokerHeartbeat.CALL,
@@ -396,7 +428,9 @@ final class BalancedCluster {
                         key, load(key).bytes(), load(key).bytesPerSecond()));
             }
         });
-        long used = report.getTopicsList().stream().mapToLong(topic -> topic.getBytes(0)).sum();
+        long used = report.getTopicsList().stream()
+                .mapToLong(topic -> topic.getBytes(0))
+                .sum();
         report.setDiskTotalBytes(broker.diskBytes).setDiskFreeBytes(Math.max(0, broker.diskBytes - used));
         broker.copies.forEach((key, bytes) -> report.addCopies(LoadedCluster.topicLoad(key, bytes, 0)));
         var _ = active().call(context(), BalanceCalls.LOAD_REPORT, report.build())

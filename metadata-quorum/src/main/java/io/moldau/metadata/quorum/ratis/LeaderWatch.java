@@ -5,11 +5,11 @@ import io.moldau.metadata.quorum.transport.RaftTransport;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -35,8 +35,12 @@ final class LeaderWatch {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaderWatch.class);
 
-    private static final long HOLD_MS = 10_000;
-    private static final long REQUEST_TIMEOUT_MS = 2 * HOLD_MS;
+    /// Shorter than a broker's session, so that a leader knows whether it is reachable before it fences.
+    private static final long HOLD_MS = 3_000;
+
+    /// Earlier releases hold a request for 10 s.
+    private static final long REQUEST_TIMEOUT_MS = 20_000;
+
     private static final long PROBE_TIMEOUT_MS = 300;
     private static final long RETRY_MS = 250;
     /// Once a majority has agreed, the other responses get this fraction of the election timeout.
@@ -82,7 +86,7 @@ final class LeaderWatch {
     // The maintenance thread's.
     private @Nullable Leader watched;
     private @Nullable Leader gone;
-    private final Map<String, CompletableFuture<ByteBuffer>> held = new HashMap<>();
+    private final Map<String, CompletableFuture<ByteBuffer>> held = new ConcurrentHashMap<>();
 
     LeaderWatch(
             Quorum quorum,
@@ -290,6 +294,11 @@ final class LeaderWatch {
     }
 
     // ---- Those who are asked.
+
+    /// Whether a follower's request has reached this leader within the last [#HOLD_MS]. Any thread.
+    boolean hasFollowerWatching() {
+        return !held.isEmpty();
+    }
 
     /// A follower keeps this open here as long as this node leads.
     CompletableFuture<ByteBuffer> onWatch(ByteBuffer request) {

@@ -1066,6 +1066,11 @@ public final class RatisQuorum implements MetadataQuorum {
     // ---- End.
 
     @Override
+    public boolean isReachedByVoter() {
+        return leaderWatch.hasFollowerWatching();
+    }
+
+    @Override
     public void resign(long timeoutMs) {
         handover.resign(timeoutMs);
     }

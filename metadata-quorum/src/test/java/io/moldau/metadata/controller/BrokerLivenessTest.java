@@ -1,0 +1,121 @@
+package io.moldau.metadata.controller;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.metadata.image.BrokerRegistration;
+import io.moldau.metadata.partition.PartitionRegistration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Three controllers and three brokers, with a session of 9 s and `min.insync.replicas=1`.
+class BrokerLivenessTest {
+    private final BalancedCluster cluster = new BalancedCluster(1, 3);
+
+    @BeforeEach
+    void createTopic() {
+        assertThat(cluster.set("", "min.insync.replicas", "1")).isNull();
+        cluster.createTopic("t", 6, 3, 0, 0);
+        cluster.run(2);
+    }
+
+    private List<Integer> fenced() {
+        return cluster.image().cluster().brokers().stream()
+                .filter(BrokerRegistration::fenced)
+                .map(BrokerRegistration::id)
+                .toList();
+    }
+
+    private void killAll() {
+        List.of(0, 1, 2).forEach(id -> cluster.broker(id).up = false);
+        cluster.failOver();
+    }
+
+    /// @return the seconds until all are registered
+    private int restart(Integer... brokers) {
+        var waiting = new ArrayList<>(List.of(brokers));
+        return cluster.runUntil("registered", 15, () -> {
+            waiting.removeIf(cluster::tryRegisterAfterKill);
+            return waiting.isEmpty();
+        });
+    }
+
+    @Test
+    void anUnreachableControllerHandsOverAndFencesNobody() {
+        int unreachable = cluster.activeController();
+        cluster.blockActiveController();
+
+        cluster.run(60);
+
+        assertThat(cluster.activeController()).isNotEqualTo(unreachable);
+        assertThat(cluster.count(it -> it.partitionEpoch() == 0)).isEqualTo(6);
+    }
+
+    @Test
+    void oneSilentBrokerIsFencedWithoutAHandover() {
+        int active = cluster.activeController();
+        cluster.broker(0).up = false;
+
+        cluster.run(10);
+
+        assertThat(fenced()).containsExactly(0);
+        assertThat(cluster.activeController()).isEqualTo(active);
+    }
+
+    @Test
+    void theSuccessorFencesBrokersThatAreReallyGone() {
+        cluster.broker(0).up = false;
+        cluster.broker(1).up = false;
+
+        cluster.run(20);
+
+        assertThat(fenced()).containsExactly(0, 1);
+    }
+
+    @Test
+    void aControllerThatNoVoterHasReachedHandsOverOnceAMinute() {
+        var reachability = new ControllerReachability();
+        List<Integer> brokers = List.of(1, 2);
+
+        assertThat(reachability.shouldHandOver(brokers, _ -> true, _ -> true, true, 0))
+                .isFalse();
+        assertThat(reachability.shouldHandOver(brokers, _ -> true, _ -> true, false, 0))
+                .isTrue();
+        assertThat(reachability.shouldHandOver(brokers, _ -> true, _ -> true, false, 59_000_000_000L))
+                .isFalse();
+        assertThat(reachability.shouldHandOver(brokers, _ -> true, _ -> true, false, 60_000_000_000L))
+                .isTrue();
+    }
+
+    @Test
+    void twoBrokersThatReturnFromAFullStopLeadWithoutTheThird() {
+        killAll();
+
+        restart(0, 1);
+        cluster.run(12);
+
+        assertThat(fenced()).containsExactly(2);
+        assertThat(cluster.count(it -> it.hasLeader() && it.isr().size() == 2)).isEqualTo(6);
+    }
+
+    @Test
+    void oneBrokerThatReturnsLeadsToo() {
+        killAll();
+
+        restart(0);
+        cluster.run(12);
+
+        assertThat(cluster.count(it -> it.leader() == 0)).isEqualTo(6);
+    }
+
+    @Test
+    void brokersThatAllReturnDoNotWaitForTheSession() {
+        killAll();
+
+        assertThat(restart(0, 1, 2)).isLessThanOrEqualTo(1);
+        cluster.run(1);
+
+        assertThat(cluster.count(PartitionRegistration::hasLeader)).isEqualTo(6);
+    }
+}
