@@ -89,6 +89,9 @@ spec:
                 moldau-controller-0.moldau-controller.$(POD_NAMESPACE).svc.cluster.local:9093,moldau-controller-1.moldau-controller.$(POD_NAMESPACE).svc.cluster.local:9093,moldau-controller-2.moldau-controller.$(POD_NAMESPACE).svc.cluster.local:9093
             - {name: MOLDAU_CONTROLLER_QUORUM_AUTO_JOIN_ENABLE, value: "true"}
             - {name: MOLDAU_QUORUM_MIN_VOTERS, value: "3"}
+            # As on the brokers: the founding controller stores its minimum for the cluster.
+            - {name: MOLDAU_DEFAULT_REPLICATION_FACTOR, value: "3"}
+            - {name: MOLDAU_MIN_INSYNC_REPLICAS, value: "2"}
             # Metrics and health are for everybody in the cluster. With this secret there are the console and /api as well, by
             # kubectl port-forward for example.
             - {name: MOLDAU_ADMIN_LISTENER, value: "http://:9644"}

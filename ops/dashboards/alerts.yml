@@ -702,3 +702,12 @@ groups:
           summary: "{{ $labels.instance }} ignores a stored setting that it cannot read"
           description: "Set a valid value or delete the setting. `/ready` has the details."
           runbook_url: "ops/docs/operations.md#moldauunreadablesetting"
+      - alert: MoldauOverriddenSetting
+        expr: "moldau_hazards{kind=\"overridden_setting\"} > 0"
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} runs with a lower min.insync.replicas than its settings name"
+          description: "The cluster's stored value overrides them. `moldau doctor` has the command that raises it."
+          runbook_url: "ops/docs/operations.md#moldauoverriddensetting"

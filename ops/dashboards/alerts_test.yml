@@ -1669,6 +1669,28 @@ tests:
               description: "Set a valid value or delete the setting. `/ready` has the details."
               runbook_url: "ops/docs/operations.md#moldauunreadablesetting"
   - interval: 30s
+    name: MoldauOverriddenSetting
+    input_series:
+      - series: "moldau_hazards{kind=\"overridden_setting\",instance=\"a:9644\"}"
+        values: "0x4 1x20"
+      - series: "moldau_hazards{kind=\"overridden_setting\",instance=\"b:9644\"}"
+        values: "0x24"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauOverriddenSetting
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauOverriddenSetting
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              kind: "overridden_setting"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 runs with a lower min.insync.replicas than its settings name"
+              description: "The cluster's stored value overrides them. `moldau doctor` has the command that raises it."
+              runbook_url: "ops/docs/operations.md#moldauoverriddensetting"
+  - interval: 30s
     name: MoldauStoreErrors
     input_series:
       - series: "moldau_store_errors_total{store=\"tier\",kind=\"denied\",instance=\"a:9644\"}"

@@ -19,6 +19,7 @@ import io.moldau.broker.lifecycle.PositionWriter;
 import io.moldau.broker.lifecycle.SeenMetadata;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.settings.BrokerSettings;
+import io.moldau.broker.settings.OverriddenMinIsr;
 import io.moldau.broker.settings.UnreadableSettings;
 import io.moldau.broker.task.Closings;
 import io.moldau.common.MoldauVersion;
@@ -125,6 +126,7 @@ public final class NodeAssembly {
         all.addAll(publishers.of(Phase.ACCESS));
         all.add(raising);
         all.add(new UnreadableSettings(node.hazards()));
+        all.add(new OverriddenMinIsr(node.config(), node.resolver(), node.hazards()));
         all.add(node.cache());
         all.addAll(publishers.of(Phase.VISIBLE));
         all.addAll(role.on(loop, position));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.moldau.broker.config.NodeConfig;
+import io.moldau.broker.config.TopicDefaultKeys;
 import io.moldau.common.Endpoint;
 import io.moldau.ops.NodeSettings;
 import java.io.IOException;
@@ -36,6 +37,14 @@ class ComposeFilesTest {
         nodes(file).forEach((name, config) -> {
             assertThat(config.nodeId()).as(name).isPositive();
             assertThat(config.withoutEffect()).as(name).isEmpty();
+        });
+    }
+
+    @Test
+    void controllersAndBrokersAgreeOnReplication() throws IOException {
+        assertThat(nodes("compose.yaml").values()).hasSize(6).allSatisfy(config -> {
+            assertThat(config.get(TopicDefaultKeys.DEFAULT_REPLICATION_FACTOR)).isEqualTo(3);
+            assertThat(config.get(TopicDefaultKeys.MIN_INSYNC_REPLICAS)).isEqualTo(2);
         });
     }
 

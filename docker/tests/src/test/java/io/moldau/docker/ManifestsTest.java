@@ -15,6 +15,7 @@ import io.moldau.broker.config.MoldauKeys;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.config.NodeConfig.HostPort;
 import io.moldau.broker.config.NodeConfig.Role;
+import io.moldau.broker.config.TopicDefaultKeys;
 import io.moldau.common.Endpoint;
 import io.moldau.ops.NodeSettings;
 import java.io.IOException;
@@ -126,6 +127,16 @@ class ManifestsTest {
 
     private int controllerPort() {
         return config("moldau-controller", 0).listeners().getFirst().port();
+    }
+
+    @Test
+    void controllersAndBrokersAgreeOnReplication() {
+        assertThat(List.of(config("moldau-controller", 0), config("moldau-broker", 0)))
+                .allSatisfy(config -> {
+                    assertThat(config.get(TopicDefaultKeys.DEFAULT_REPLICATION_FACTOR))
+                            .isEqualTo(3);
+                    assertThat(config.get(TopicDefaultKeys.MIN_INSYNC_REPLICAS)).isEqualTo(2);
+                });
     }
 
     @Test

@@ -27,8 +27,11 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
 
     private final Forwarder forwarder;
     private final MetadataCache cache;
+    private final int defaultReplicas;
 
-    public CreateTopicsHandler(Forwarder forwarder, MetadataCache cache) {
+    /// @param defaultReplicas this node's `default.replication.factor`. The controller's applies unless it is above 1
+    public CreateTopicsHandler(Forwarder forwarder, MetadataCache cache, int defaultReplicas) {
+        this.defaultReplicas = defaultReplicas;
         this.forwarder = forwarder;
         this.cache = cache;
     }
@@ -39,6 +42,13 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
         if (request.topics().isEmpty() && !refused.isEmpty()) {
             context.respond(new CreateTopicsResponseData().setTopics(refused));
             return;
+        }
+        for (CreatableTopic topic : request.topics()) {
+            if (defaultReplicas > 1
+                    && topic.replicationFactor() == -1
+                    && topic.assignments().isEmpty()) {
+                topic.setReplicationFactor((short) Math.min(defaultReplicas, Short.MAX_VALUE));
+            }
         }
         forwarder.forward(
                 context,

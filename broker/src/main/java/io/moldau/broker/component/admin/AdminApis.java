@@ -24,6 +24,7 @@ import io.moldau.broker.component.NodeContext;
 import io.moldau.broker.config.ConfigResolver;
 import io.moldau.broker.config.LogLevels;
 import io.moldau.broker.config.SaslKeys;
+import io.moldau.broker.config.TopicDefaultKeys;
 import io.moldau.broker.metadata.ClusterView;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.request.RequestRouter;
@@ -78,6 +79,7 @@ public final class AdminApis {
     private final LogLevels levels;
     private final Hazards hazards;
     private final @Nullable String tokenSecret;
+    private final int defaultReplicas;
 
     /// Whether access is checked; without it there are no ACLs.
     private final boolean hasAuthorizer;
@@ -94,6 +96,7 @@ public final class AdminApis {
         this.levels = levels;
         this.hasAuthorizer = node.config().hasAuthorizer();
         this.tokenSecret = node.config().find(SaslKeys.TOKEN_SECRET_KEY);
+        this.defaultReplicas = node.config().get(TopicDefaultKeys.DEFAULT_REPLICATION_FACTOR);
         this.lookups = node.background();
     }
 
@@ -120,7 +123,10 @@ public final class AdminApis {
     ///
     /// @param alters the broker whose own settings may be changed here; a controller takes changes for each
     void addShared(RequestRouter.Builder routes, LocalBroker alters) {
-        routes.on(ApiKey.CREATE_TOPICS, CreateTopicsRequestData.class, new CreateTopicsHandler(forwarder, cache))
+        routes.on(
+                        ApiKey.CREATE_TOPICS,
+                        CreateTopicsRequestData.class,
+                        new CreateTopicsHandler(forwarder, cache, defaultReplicas))
                 .on(ApiKey.DELETE_TOPICS, DeleteTopicsRequestData.class, new DeleteTopicsHandler(forwarder, cache))
                 .on(
                         ApiKey.CREATE_PARTITIONS,

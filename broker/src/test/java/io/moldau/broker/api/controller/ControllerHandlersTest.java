@@ -76,7 +76,7 @@ class ControllerHandlersTest {
     @ValueSource(ints = {2, 3, 4, 5, 6, 7})
     void createTopicsAnswersWhenThisBrokerKnowsTheTopics(int version) {
         Call call = new Call(ApiKey.CREATE_TOPICS, version)
-                .to(new CreateTopicsHandler(forwarder, metadata.cache()), create(false));
+                .to(new CreateTopicsHandler(forwarder, metadata.cache(), 1), create(false));
         controller
                 .pending(0)
                 .complete(new CreateTopicsResponseData()
@@ -101,7 +101,7 @@ class ControllerHandlersTest {
 
     @Test
     void createTopicsDoesNotWaitForWhatWasOnlyValidatedOrFailed() {
-        var handler = new CreateTopicsHandler(forwarder, metadata.cache());
+        var handler = new CreateTopicsHandler(forwarder, metadata.cache(), 1);
         controller.answering(
                 request -> new CreateTopicsResponseData().setTopics(List.of(new CreatableTopicResult().setName("t"))));
         assertThat(new Call(ApiKey.CREATE_TOPICS, 7).to(handler, create(true)).isAnswered())
@@ -118,7 +118,7 @@ class ControllerHandlersTest {
         controller.answering(
                 request -> new CreateTopicsResponseData().setTopics(List.of(new CreatableTopicResult().setName("t"))));
         Call call = new Call(ApiKey.CREATE_TOPICS, 7)
-                .to(new CreateTopicsHandler(forwarder, metadata.cache()), create(false));
+                .to(new CreateTopicsHandler(forwarder, metadata.cache(), 1), create(false));
         assertThat(call.isAnswered()).isFalse();
         metadata.timer().advanceTo(Duration.ofSeconds(6).toNanos());
         assertThat(call.isAnswered()).isTrue();
@@ -128,7 +128,7 @@ class ControllerHandlersTest {
     void withoutAControllerEachTopicGetsTheError() {
         controller.failing(new ApiException(Errors.NOT_CONTROLLER, "nobody leads"));
         var response = Call.answer(
-                new CreateTopicsHandler(forwarder, metadata.cache()),
+                new CreateTopicsHandler(forwarder, metadata.cache(), 1),
                 ApiKey.CREATE_TOPICS,
                 7,
                 create(false),

@@ -47,7 +47,9 @@ public enum Hazard {
     /// Retention or compaction waits for a work queue, or for the share coordinator that knows of one.
     RETENTION_HELD(false),
     /// A work queue cannot read its next records.
-    QUEUE_STALLED(false);
+    QUEUE_STALLED(false),
+    /// The cluster's stored `min.insync.replicas` is lower than the one in this node's settings.
+    OVERRIDDEN_SETTING(false);
 
     /// A node describes each raised hazard as a read-only broker setting, `moldau.hazard.KIND.N`, so that a client
     /// finds the hazards of all brokers without knowing their admin listeners.
