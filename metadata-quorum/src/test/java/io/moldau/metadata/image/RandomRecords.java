@@ -239,7 +239,7 @@ public final class RandomRecords {
                 .setTopicId(MetadataRecords.id(topic.id()))
                 .setPartitionId(partition);
         if (random.nextBoolean()) {
-            change.setLeader(random.nextInt(-1, BROKERS)).setUncleanEpoch(partition);
+            change.setLeader(random.nextInt(-1, BROKERS));
         }
         if (random.nextBoolean()) {
             change.setIsr(ReplicaList.newBuilder().addAllIds(someBrokers()));

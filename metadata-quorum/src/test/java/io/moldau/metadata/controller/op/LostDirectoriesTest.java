@@ -92,6 +92,9 @@ class LostDirectoriesTest {
 
         assertThat(partition().uncleanEpoch()).isEqualTo(before.leaderEpoch() + 1);
         assertThat(partition().leader()).isEqualTo(before.leader());
+        assertThat(PartitionRegistration.from(partition().toRecord(MetadataRecords.id(TOPIC), 0)))
+                .as("as a snapshot stores it")
+                .isEqualTo(partition());
     }
 
     @Test
