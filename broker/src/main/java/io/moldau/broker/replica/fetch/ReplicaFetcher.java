@@ -122,7 +122,8 @@ final class ReplicaFetcher {
         /// The greatest log start that arrived during that deletion. The leader sends each only once.
         private long nextStart = -1;
 
-        /// Whether it had everything that is committed when the leader answered last.
+        /// Whether it had everything that is committed when the leader answered last; before that, whether it is in
+        /// sync.
         private boolean caughtUp;
 
         /// Waits for the throttle.
@@ -258,6 +259,7 @@ final class ReplicaFetcher {
             }
             var now = new Followed(key, partition, new FollowerTerm(leaderId, leaderEpoch));
             now.compared = inSync;
+            now.caughtUp = inSync;
             followed.put(key, now);
             partition.positionAsFollower(
                     now.term,

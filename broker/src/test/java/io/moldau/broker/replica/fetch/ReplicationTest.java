@@ -369,6 +369,20 @@ class ReplicationTest {
     }
 
     @Test
+    void aFollowerThatIsInSyncIsNotThrottledInANewLeaderEpoch() {
+        start(7, 1, 1, 2);
+        copyThrottled(
+                ThrottledReplicas.NONE, ThrottledReplicas.of(List.of("0:2"), 2), broker(2).followerThrottle::limit);
+
+        cluster.lead(1, List.of(1, 2));
+        cluster.pass(50);
+        broker(1).produce("x");
+        cluster.pass(300);
+
+        assertThat(broker(2).partition().logEndOffset()).isEqualTo(66);
+    }
+
+    @Test
     void aLeaderSendsNoFasterThanItsThrottle() {
         start(8, 1, 1, 2);
         copyThrottled(ThrottledReplicas.of(List.of("*"), 1), ThrottledReplicas.NONE, broker(1).leaderThrottle::limit);
