@@ -107,7 +107,7 @@ public final class CreatePartitions {
                     "One request creates at most " + CreateTopics.MAX_PARTITIONS + " partitions. Split it.");
         }
         @Nullable PartitionRegistration first = topic.partition(0);
-        int replicationFactor = first == null ? 1 : first.replicas().size();
+        int replicationFactor = first == null ? 1 : first.targetReplicas().size();
         List<List<Integer>> placements = placements(image, request.assignments(), added, replicationFactor);
         quota.take(added);
         Id id = MetadataRecords.id(topic.id());

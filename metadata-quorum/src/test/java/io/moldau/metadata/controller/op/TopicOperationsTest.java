@@ -379,6 +379,24 @@ class TopicOperationsTest {
     }
 
     @Test
+    void aRunningMoveAddsNoReplicaToNewPartitions() {
+        MetadataImage image = create(TestImages.withBrokers(3), topic("t", 1, 1));
+        var moving = TestImages.partition(image, "t", 0)
+                .toRecord(
+                        MetadataRecords.id(Objects.requireNonNull(image.topics().topic("t"))
+                                .id()),
+                        0)
+                .toBuilder();
+        int target = (moving.getReplicas(0) + 1) % 3;
+        moving.addRemovingReplicas(moving.getReplicas(0)).addReplicas(target).addAddingReplicas(target);
+        image = TestImages.apply(image, List.of(MetadataRecords.of(moving.build())));
+
+        image = TestImages.apply(image, grow(image, count("t", 2)).records());
+
+        assertThat(TestImages.partition(image, "t", 1).replicas()).hasSize(1);
+    }
+
+    @Test
     void partitionsAreAdded() {
         MetadataImage image = create(TestImages.withBrokers(3), topic("t", 2, 2));
         MetadataImage after = TestImages.apply(image, grow(image, count("t", 5)).records());
