@@ -3,6 +3,7 @@ package io.moldau.broker.component.tier;
 import io.moldau.broker.component.NodeContext;
 import io.moldau.broker.component.tier.TierManifest.Piece;
 import io.moldau.broker.config.TierSettings;
+import io.moldau.broker.config.TieredStorageKeys;
 import io.moldau.broker.replica.Partition;
 import io.moldau.common.ApiException;
 import io.moldau.log.LogSlice;
@@ -42,6 +43,9 @@ final class TierLeader {
     static final int CHUNK_BYTES = 1 << 20;
     private static final int CATCH_UP_THREADS = 4;
 
+    /// Each failure delays the uploads by one task interval.
+    private static final int CLEANUP_RETRY_INTERVALS = 10;
+
     private final NodeContext node;
     private final TierStore tiers;
     private final UploadQuota quota;
@@ -49,6 +53,7 @@ final class TierLeader {
     private final Partition partition;
     final int leaderEpoch;
     private final long deleteDelayNanos;
+    private final long cleanupRetryNanos;
 
     /// A commit that has not shown in the metadata yet. It is sent again until the generation moves, so that a
     /// controller's outage costs no second upload.
@@ -61,6 +66,7 @@ final class TierLeader {
     /// The part of that garbage which is gone.
     private final Set<String> deleted = new HashSet<>();
     private long nextSweepNanos;
+    private long nextCleanupNanos;
 
     /// When a segment may next be closed for its age or size.
     long nextRollNanos;
@@ -86,6 +92,9 @@ final class TierLeader {
         this.leaderEpoch = leaderEpoch;
         this.deleteDelayNanos = TimeUnit.MILLISECONDS.toNanos(deleteDelayMs);
         this.nextSweepNanos = node.time().nanoseconds();
+        this.nextCleanupNanos = nextSweepNanos;
+        this.cleanupRetryNanos = TimeUnit.MILLISECONDS.toNanos(CLEANUP_RETRY_INTERVALS
+                * Math.min(node.config().get(TieredStorageKeys.TASK_INTERVAL_MS), TimeUnit.DAYS.toMillis(1)));
     }
 
     /// @return whether more work follows soon
@@ -124,8 +133,12 @@ final class TierLeader {
             deleted.retainAll(garbage);
         }
         long nowMs = node.time().milliseconds();
-        if (!image.isRecoveryUnfinished()) {
+        long now = node.time().nanoseconds();
+        if (!image.isRecoveryUnfinished() && now - nextCleanupNanos >= 0) {
+            // Stays set if the store refuses deletions, so that the next steps upload.
+            nextCleanupNanos = now + cleanupRetryNanos;
             collect(tier, image);
+            nextCleanupNanos = now;
         }
         if (!settings.enabled()) {
             return settings.deleting() && !manifest.pieces().isEmpty() && proposeEmpty(tier, image);
