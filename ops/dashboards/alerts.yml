@@ -630,6 +630,15 @@ groups:
           summary: "{{ $labels.instance }} cannot use the store of tiered storage"
           description: "It uploads nothing and keeps its segments, so its disk fills. Check moldau.store.url and the store."
           runbook_url: "ops/docs/operations.md#moldautierstoreunusable"
+      - alert: MoldauTierStoreShared
+        expr: "moldau_hazards{kind=\"tier_store_shared\"} > 0"
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} shares its tiered storage with a cluster that has other metadata"
+          description: "It deletes no objects, so the store grows. `moldau doctor` has the steps."
+          runbook_url: "ops/docs/operations.md#moldautierstoreshared"
       - alert: MoldauTierFailing
         expr: "increase(moldau_tier_task_errors_total[2m]) > 0 or increase(moldau_tier_read_errors_total[2m]) > 0"
         for: 5m

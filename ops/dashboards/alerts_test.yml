@@ -1502,6 +1502,28 @@ tests:
               description: "It uploads nothing and keeps its segments, so its disk fills. Check moldau.store.url and the store."
               runbook_url: "ops/docs/operations.md#moldautierstoreunusable"
   - interval: 30s
+    name: MoldauTierStoreShared
+    input_series:
+      - series: "moldau_hazards{kind=\"tier_store_shared\",instance=\"a:9644\"}"
+        values: "0x4 1x20"
+      - series: "moldau_hazards{kind=\"tier_store_shared\",instance=\"b:9644\"}"
+        values: "0x24"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauTierStoreShared
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauTierStoreShared
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              kind: "tier_store_shared"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 shares its tiered storage with a cluster that has other metadata"
+              description: "It deletes no objects, so the store grows. `moldau doctor` has the steps."
+              runbook_url: "ops/docs/operations.md#moldautierstoreshared"
+  - interval: 30s
     name: MoldauTierFailing
     input_series:
       - series: "moldau_tier_task_errors_total{instance=\"a:9644\"}"

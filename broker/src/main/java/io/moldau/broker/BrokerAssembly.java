@@ -125,7 +125,7 @@ public final class BrokerAssembly {
                 new TelemetryComponent(node, meters.clients()),
                 new SilenceComponent(node, replicas.partitions().peerActivity(), epoch),
                 new LoadComponent(node, logs, replicas.partitions(), epoch),
-                new TierComponent(node, stores.tier(), replicas.partitions(), holds, epoch),
+                new TierComponent(node, stores.tier(), replicas.partitions(), holds, epoch, base.seen()::position),
                 backup,
                 new TrashComponent(node, logs),
                 new MaintenanceComponent(node, logs, holds),

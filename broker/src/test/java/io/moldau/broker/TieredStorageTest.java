@@ -125,6 +125,38 @@ class TieredStorageTest {
     }
 
     @Test
+    void aStartedCopyDeletesNothingAndTheOriginalResumesAfterTheRemedy() throws Exception {
+        start(1, List.of(1));
+        cluster.stop(1);
+        Path volume = directory.resolve("node-1");
+        try (var files = Files.walk(volume)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, directory.resolve("copy").resolve(volume.relativize(file)));
+            }
+        }
+        cluster.start();
+        write(6);
+        await("local deletion", () -> offset(OffsetSpec.earliestLocal()) > 30);
+        cluster.stop(1);
+
+        cluster.set(1, "log.dirs", directory.resolve("copy").toString()).start();
+        admin.deleteTopics(List.of("orders")).all().get();
+        await("the copy's hazard", () -> cluster.hazards(1).count(Hazard.TIER_STORE_SHARED) == 1);
+        cluster.stop(1);
+
+        cluster.set(1, "log.dirs", volume.toString()).start();
+        assertReplay();
+        await("the original's hazard", () -> cluster.hazards(1).count(Hazard.TIER_STORE_SHARED) == 1);
+        admin.deleteTopics(List.of("orders")).all().get();
+        await("the purge", () -> {
+            for (var hazard : cluster.hazards(1).all()) {
+                Files.deleteIfExists(store().resolve(hazard.text().replaceAll(".* object (\\S+) .*", "$1")));
+            }
+            return bytesIn(store()) < 100;
+        });
+    }
+
+    @Test
     void aFailedUploadIsRetriedOncePerInterval() throws Exception {
         start(1, List.of(1));
         Node node = cluster.node(1);

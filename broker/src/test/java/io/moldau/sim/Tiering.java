@@ -181,7 +181,7 @@ final class Tiering {
                 .ifPresent(key -> cluster.fail(keeps(key) + " for " + CLEANUP_SECONDS + " s", null));
     }
 
-    /// Null if the store holds only markers and what the pointers lead to.
+    /// Null if the store holds only markers, positions and what the pointers lead to.
     @Nullable
     String orphan() {
         List<String> left = unreferenced();
@@ -192,12 +192,13 @@ final class Tiering {
         return "the store keeps the orphan " + key;
     }
 
-    /// The objects and unfinished uploads that are neither markers nor in a committed tier.
+    /// The objects and unfinished uploads that are neither markers, positions nor in a committed tier.
     List<String> unreferenced() {
         var left = new ArrayList<>(store.keys());
         left.addAll(store.unfinishedUploads());
-        left.removeIf(
-                key -> key.endsWith("/marker") || referenced.values().stream().anyMatch(keys -> keys.contains(key)));
+        left.removeIf(key -> key.endsWith("/marker")
+                || key.contains("/position-")
+                || referenced.values().stream().anyMatch(keys -> keys.contains(key)));
         return left;
     }
 }

@@ -13,10 +13,12 @@ import io.moldau.log.RemovalGate;
 import io.moldau.log.store.ObjectStore;
 import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.MetadataPosition;
 import io.moldau.metadata.image.loader.LoaderManifest;
 import io.moldau.metadata.image.publisher.MetadataPublisher;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Tiered storage on a broker. Without a store it does nothing, and tiered topics keep all their segments here.
@@ -30,7 +32,8 @@ public final class TierComponent implements Component {
             Optional<ObjectStore> store,
             PartitionRegistry partitions,
             RemovalGate gate,
-            LongSupplier brokerEpoch) {
+            LongSupplier brokerEpoch,
+            Supplier<MetadataPosition> seen) {
         this.node = node;
         if (store.isEmpty() || !node.config().get(TieredStorageKeys.SYSTEM_ENABLE)) {
             this.task = null;
@@ -43,7 +46,8 @@ public final class TierComponent implements Component {
                 node.platform().buffers(),
                 node.tasks().pool("tier-read", node.config().get(TieredStorageKeys.READER_THREADS)),
                 node.time()));
-        this.task = new TierTask(node, tiers, partitions, gate);
+        var ownership = new TierOwnership(store.get(), node::image, seen, node.hazards(), node.time());
+        this.task = new TierTask(node, tiers, ownership, partitions, gate);
     }
 
     @Override

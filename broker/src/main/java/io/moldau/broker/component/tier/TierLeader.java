@@ -48,6 +48,7 @@ final class TierLeader {
 
     private final NodeContext node;
     private final TierStore tiers;
+    private final TierOwnership ownership;
     private final UploadQuota quota;
     private final RemovalGate gate;
     private final Partition partition;
@@ -77,6 +78,7 @@ final class TierLeader {
     TierLeader(
             NodeContext node,
             TierStore tiers,
+            TierOwnership ownership,
             UploadQuota quota,
             RemovalGate gate,
             Partition partition,
@@ -88,6 +90,7 @@ final class TierLeader {
         this.nextAttemptNanos = nextRollNanos;
         this.node = node;
         this.tiers = tiers;
+        this.ownership = ownership;
         this.partition = partition;
         this.leaderEpoch = leaderEpoch;
         this.deleteDelayNanos = TimeUnit.MILLISECONDS.toNanos(deleteDelayMs);
@@ -120,6 +123,10 @@ final class TierLeader {
             send(proposed);
             return false;
         }
+        if (proposed != null) {
+            // A copy from before this commit would take its objects for those of a failed upload.
+            ownership.announce();
+        }
         proposed = null;
         if (!tier.manifest().equals(manifestName)) {
             try {
@@ -134,7 +141,7 @@ final class TierLeader {
         }
         long nowMs = node.time().milliseconds();
         long now = node.time().nanoseconds();
-        if (!image.isRecoveryUnfinished() && now - nextCleanupNanos >= 0) {
+        if (ownership.mayDelete() && now - nextCleanupNanos >= 0) {
             // Stays set if the store refuses deletions, so that the next steps upload.
             nextCleanupNanos = now + cleanupRetryNanos;
             collect(tier, image);

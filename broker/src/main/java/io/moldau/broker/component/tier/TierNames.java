@@ -1,17 +1,49 @@
 package io.moldau.broker.component.tier;
 
 import io.moldau.common.Uuid;
+import io.moldau.metadata.image.MetadataPosition;
 import io.moldau.metadata.partition.EpochGenerations;
 import java.util.HexFormat;
 import java.util.random.RandomGenerator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// The keys of tiered storage: `STORE/TOPIC/PARTITION/INCARNATION-EPOCH-GENERATION-RANDOM.KIND`. No key is written
 /// twice.
 public final class TierNames {
+    private static final Pattern POSITION =
+            Pattern.compile(".*/position-([0-9a-f]{32})-([0-9a-f]{32})-(\\d{1,9})-(\\d{1,18})");
+
     private TierNames() {}
 
     static String marker(Uuid storeId) {
         return hex(storeId) + "/marker";
+    }
+
+    static String positions(Uuid storeId) {
+        return hex(storeId) + "/position-";
+    }
+
+    static String position(Uuid storeId, MetadataPosition position) {
+        return positions(storeId) + hex(position.incarnation()) + "-" + hex(position.activationId()) + "-"
+                + position.term() + "-" + position.offset();
+    }
+
+    /// Null if the key is not one that [#position] makes.
+    static @Nullable MetadataPosition positionOf(String key) {
+        Matcher parts = POSITION.matcher(key);
+        return parts.matches()
+                ? new MetadataPosition(
+                        id(parts.group(1)),
+                        id(parts.group(2)),
+                        Integer.parseInt(parts.group(3)),
+                        Long.parseLong(parts.group(4)))
+                : null;
+    }
+
+    private static Uuid id(String hex) {
+        return new Uuid(HexFormat.fromHexDigitsToLong(hex, 0, 16), HexFormat.fromHexDigitsToLong(hex, 16, 32));
     }
 
     static String topic(Uuid storeId, Uuid topicId) {

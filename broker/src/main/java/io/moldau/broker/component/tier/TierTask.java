@@ -45,6 +45,7 @@ public final class TierTask implements Task {
 
     private final NodeContext node;
     private final TierStore tiers;
+    private final TierOwnership ownership;
     private final PartitionRegistry partitions;
     private final RemovalGate gate;
     private final long intervalNanos;
@@ -60,13 +61,21 @@ public final class TierTask implements Task {
 
     private @Nullable Uuid proposedStoreId;
     private boolean busy;
+    private long checkedNanos;
 
-    public TierTask(NodeContext node, TierStore tiers, PartitionRegistry partitions, RemovalGate gate) {
+    TierTask(
+            NodeContext node,
+            TierStore tiers,
+            TierOwnership ownership,
+            PartitionRegistry partitions,
+            RemovalGate gate) {
         this.node = node;
         this.tiers = tiers;
+        this.ownership = ownership;
         this.partitions = partitions;
         this.gate = gate;
         this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(node.config().get(TieredStorageKeys.TASK_INTERVAL_MS));
+        this.checkedNanos = node.time().nanoseconds() - intervalNanos;
         this.rollIntervalNanos =
                 TimeUnit.MILLISECONDS.toNanos(node.config().get(LogKeys.LOG_RETENTION_CHECK_INTERVAL_MS));
         this.deleteDelayMs = node.config().get(TieredStorageKeys.DELETE_DELAY_MS);
@@ -111,6 +120,7 @@ public final class TierTask implements Task {
                 .toList();
         if (tiered.isEmpty() && image.tiers().removed().isEmpty()) {
             node.hazards().clear(Hazard.TIER_STORE_UNUSABLE, "");
+            node.hazards().clear(Hazard.TIER_STORE_SHARED, "");
             return;
         }
         // Before the store is needed: while it is down, DeleteRecords is what frees disk space.
@@ -139,14 +149,24 @@ public final class TierTask implements Task {
         var ordered = new ArrayList<>(tiered);
         Collections.rotate(ordered, -1 - ordered.indexOf(lastUploader));
         round.addAll(ordered);
+        checkOwnership();
         if (proposedStoreId != null && !proposedStoreId.equals(storeId)) {
             tiers.objects().delete(List.of(TierNames.marker(proposedStoreId)));
         }
         proposedStoreId = null;
-        if (!image.isRecoveryUnfinished() && isPurger(image)) {
+        if (ownership.mayDelete() && isPurger(image)) {
             for (Uuid topicId : image.tiers().removed()) {
                 purge(storeId, topicId);
             }
+        }
+    }
+
+    /// Once in an interval: every commit in the cluster begins a round on every broker.
+    private void checkOwnership() throws StoreException {
+        long now = node.time().nanoseconds();
+        if (now - checkedNanos >= intervalNanos) {
+            checkedNanos = now;
+            ownership.check();
         }
     }
 
@@ -192,7 +212,7 @@ public final class TierTask implements Task {
         if (leads) {
             TierLeader leader = leaders.get(partition);
             if (leader == null || leader.leaderEpoch != epoch) {
-                leader = new TierLeader(node, tiers, quota, gate, partition, epoch, deleteDelayMs);
+                leader = new TierLeader(node, tiers, ownership, quota, gate, partition, epoch, deleteDelayMs);
                 leaders.put(partition, leader);
             }
             // Only closed segments are uploaded. Without the interval, a local retention of 0 would make a piece of

@@ -271,7 +271,10 @@ class TieredStorageIT {
             byPrefix.computeIfAbsent(entry.key().substring(0, name), _ -> new TreeSet<>())
                     .add(entry.key().substring(name));
         });
-        assertThat(byPrefix.pollFirstEntry().getValue()).containsExactly("marker");
+        assertThat(byPrefix.pollFirstEntry().getValue())
+                .satisfiesExactly(
+                        name -> assertThat(name).isEqualTo("marker"),
+                        name -> assertThat(name).startsWith("position-"));
         assertThat(byPrefix).hasSize(PARTITIONS);
         for (var partition : byPrefix.entrySet()) {
             var manifests = partition.getValue().stream()

@@ -49,7 +49,9 @@ public enum Hazard {
     /// A work queue cannot read its next records.
     QUEUE_STALLED(false),
     /// The cluster's stored `min.insync.replicas` is lower than the one in this node's settings.
-    OVERRIDDEN_SETTING(false);
+    OVERRIDDEN_SETTING(false),
+    /// A cluster with other metadata has used the store of tiered storage, so no object is deleted.
+    TIER_STORE_SHARED(false);
 
     /// A node describes each raised hazard as a read-only broker setting, `moldau.hazard.KIND.N`, so that a client
     /// finds the hazards of all brokers without knowing their admin listeners.

@@ -1,0 +1,102 @@
+package io.moldau.broker.component.tier;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.moldau.common.Uuid;
+import io.moldau.common.hazard.Hazard;
+import io.moldau.common.hazard.Hazards;
+import io.moldau.log.store.SimulatedStore;
+import io.moldau.log.store.StoreException;
+import io.moldau.metadata.controller.TestImages;
+import io.moldau.metadata.image.MetadataHistory;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.MetadataPosition;
+import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.testing.MockTime;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+class TierOwnershipTest {
+    private final MockTime time = new MockTime();
+    private final SimulatedStore store =
+            new SimulatedStore("file:/tier", new SplittableRandom(1), time::milliseconds, Runnable::run);
+    private final MetadataImage shared = activated(TestImages.empty(), 1);
+
+    private final class Broker {
+        final Hazards hazards = new Hazards();
+        MetadataImage image = shared;
+        final TierOwnership ownership =
+                new TierOwnership(store, () -> image, () -> MetadataPosition.of(image), hazards, time);
+
+        Broker advance() {
+            image = TestImages.apply(image, List.of(MetadataRecords.noOp()));
+            return this;
+        }
+
+        boolean mayDeleteAfterCheck() throws StoreException {
+            ownership.check();
+            return ownership.mayDelete();
+        }
+    }
+
+    private static MetadataImage activated(MetadataImage image, int id) {
+        return TestImages.apply(image, List.of(MetadataHistory.activation(new Uuid(5, id), image.offset())));
+    }
+
+    @Test
+    void brokersOfOneClusterLeaveOnePosition() throws StoreException {
+        Broker first = new Broker();
+        Broker second = new Broker();
+        assertThat(first.mayDeleteAfterCheck()).isTrue();
+        assertThat(first.advance().mayDeleteAfterCheck()).isTrue();
+
+        assertThat(second.mayDeleteAfterCheck()).as("while it lags").isFalse();
+        assertThat(second.hazards.all()).isEmpty();
+        assertThat(second.advance().ownership.mayDelete()).isTrue();
+
+        second.ownership.check();
+        assertThat(store.keys())
+                .singleElement()
+                .extracting(TierNames::positionOf)
+                .isEqualTo(MetadataPosition.of(first.image));
+    }
+
+    @Test
+    void neitherACopyNorItsOriginalDeletes() throws StoreException {
+        Broker original = new Broker().advance();
+        original.ownership.announce();
+        Broker copy = new Broker();
+        copy.image = activated(shared, 2);
+
+        assertThat(copy.mayDeleteAfterCheck()).isFalse();
+        assertThat(original.mayDeleteAfterCheck()).isFalse();
+
+        assertThat(List.of(copy, original)).allMatch(it -> it.hazards.count(Hazard.TIER_STORE_SHARED) == 1);
+        assertThat(store.keys()).hasSize(2);
+    }
+
+    @Test
+    void aPositionThatStaysAheadRaisesTheHazard() throws StoreException {
+        new Broker().advance().ownership.announce();
+        Broker behind = new Broker();
+        behind.ownership.check();
+
+        time.advanceMillis(60_000);
+
+        assertThat(behind.mayDeleteAfterCheck()).isFalse();
+        assertThat(behind.hazards.count(Hazard.TIER_STORE_SHARED)).isOne();
+    }
+
+    @Test
+    void aFailedCheckPermitsNothing() throws StoreException {
+        Broker broker = new Broker();
+        broker.ownership.check();
+        store.setDown(true);
+
+        assertThatThrownBy(broker.ownership::check).isInstanceOf(StoreException.class);
+
+        assertThat(broker.ownership.mayDelete()).isFalse();
+    }
+}
