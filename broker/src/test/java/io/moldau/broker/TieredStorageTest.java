@@ -176,6 +176,20 @@ class TieredStorageTest {
         await("the upload", () -> offset(OffsetSpec.latestTiered()) > 0);
     }
 
+    @Test
+    void uploadsContinueWhileTheStoreRefusesDeletions() throws Exception {
+        start(1, List.of(1));
+        write(6);
+        await("local deletion", () -> offset(OffsetSpec.earliestLocal()) > 30);
+        storage.refuseDeletionsIn(store());
+        write(6);
+        await("repeated failures", () -> errors() > 15);
+
+        write(6);
+
+        await("the uploads", () -> offset(OffsetSpec.earliestLocal()) > 150);
+    }
+
     private double errors() {
         var errors = new DoubleAdder();
         cluster.node(1)

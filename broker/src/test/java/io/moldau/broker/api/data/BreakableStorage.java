@@ -20,6 +20,7 @@ public final class BreakableStorage implements LogStorage {
 
     private final LogStorage disk = new NioLogStorage();
     private final Set<Path> broken = ConcurrentHashMap.newKeySet();
+    private final Set<Path> undeletable = ConcurrentHashMap.newKeySet();
     private final Map<Path, Long> badSectors = new ConcurrentHashMap<>();
     private volatile long left = -1;
     private volatile long fileQuota = Long.MAX_VALUE;
@@ -38,6 +39,10 @@ public final class BreakableStorage implements LogStorage {
     /// Reads of that byte fail in the file that was opened under this name.
     public void failReadsAt(Path file, long position) {
         badSectors.put(file, position);
+    }
+
+    public void refuseDeletionsIn(Path directory) {
+        undeletable.add(directory);
     }
 
     public void endReadErrors() {
@@ -101,6 +106,9 @@ public final class BreakableStorage implements LogStorage {
 
     @Override
     public void delete(Path path) throws IOException {
+        if (undeletable.stream().anyMatch(path::startsWith) && disk.exists(path)) {
+            throw new IOException("the file is under a legal hold");
+        }
         disk.delete(path);
     }
 
