@@ -1,5 +1,6 @@
 package io.moldau.broker;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +9,10 @@ import io.moldau.broker.component.tier.TierNames;
 import io.moldau.common.Uuid;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.log.PartitionLog;
+import io.moldau.metadata.controller.OperatorCalls;
+import io.moldau.metadata.controller.op.BackupCalls;
+import io.moldau.metadata.message.BackupStatusResponse;
+import io.moldau.metadata.message.OperateRequest;
 import io.moldau.testing.Await;
 import io.moldau.testing.LiveFiles;
 import io.moldau.testing.Part;
@@ -73,6 +78,7 @@ class TieredStorageTest {
                     .set(id, "remote.log.manager.task.interval.ms", "100")
                     .set(id, "moldau.tier.delete.delay.ms", "500")
                     .set(id, "moldau.topic.trash.ms", "0")
+                    .set(id, "moldau.backup.url", "file:" + Files.createDirectories(directory.resolve("backup")))
                     .set(id, "transaction.state.log.num.partitions", "1")
                     .set(id, "share.coordinator.state.topic.num.partitions", "1");
         }
@@ -127,16 +133,18 @@ class TieredStorageTest {
     @Test
     void aStartedCopyDeletesNothingAndTheOriginalResumesAfterTheRemedy() throws Exception {
         start(1, List.of(1));
+        write(3);
+        await("local deletion", () -> offset(OffsetSpec.earliestLocal()) > 0);
         cluster.stop(1);
         Path volume = directory.resolve("node-1");
-        try (var files = Files.walk(volume)) {
+        try (var files = LiveFiles.walk(volume)) {
             for (Path file : files.toList()) {
                 Files.copy(file, directory.resolve("copy").resolve(volume.relativize(file)));
             }
         }
         cluster.start();
         write(6);
-        await("local deletion", () -> offset(OffsetSpec.earliestLocal()) > 30);
+        await("later uploads", () -> offset(OffsetSpec.earliestLocal()) > 60);
         cluster.stop(1);
 
         cluster.set(1, "log.dirs", directory.resolve("copy").toString()).start();
@@ -321,6 +329,46 @@ class TieredStorageTest {
         assertThat(offset(OffsetSpec.latest())).isEqualTo(40);
         assertThat(offset(OffsetSpec.earliest())).isZero();
         assertThat(read("read_committed", 40)).hasSize(40).startsWith("k0").endsWith("k39");
+    }
+
+    @Test
+    @RunsIn(Part.CI)
+    void aBackupCopiesWhatAnUncleanLeaderHasReplacedAndMovedToTheTier() throws Exception {
+        start(3, List.of(2, 3));
+        alter(new ConfigResource(ConfigResource.Type.TOPIC, "orders"), "unclean.leader.election.enable", "true");
+        cluster.stop(3);
+        send("discarded");
+        backUp();
+        cluster.stop(2);
+        cluster.begin(3).awaitReady(Duration.ofSeconds(60));
+        send("acknowledged");
+        for (int i = 0; i < 21; i++) {
+            send("later");
+        }
+        await("local deletion", () -> offset(OffsetSpec.earliestLocal()) > 1);
+
+        backUp();
+
+        var pieces = new StringBuilder();
+        for (Path file : LiveFiles.walk(directory.resolve("backup")).toList()) {
+            pieces.append(file.toString().endsWith(".log") ? Files.readString(file, ISO_8859_1) : "");
+        }
+        assertThat(pieces.indexOf("acknowledged")).isNotNegative();
+    }
+
+    private void backUp() throws Exception {
+        Node node = cluster.node(1);
+        var request =
+                OperateRequest.newBuilder().setCall(BackupCalls.CREATE.key()).setPrincipal("User:test");
+        var response = node.view()
+                .controller()
+                .call(OperatorCalls.OPERATE, request.build())
+                .get();
+        long ticket =
+                BackupStatusResponse.parseFrom(response.getBody()).getBackup().getRequested();
+        await(
+                "the cut",
+                () -> node.metadata().image().backups().backup().getLast().getTicket() >= ticket);
     }
 
     @Test

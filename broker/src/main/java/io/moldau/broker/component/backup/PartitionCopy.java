@@ -133,20 +133,22 @@ final class PartitionCopy {
             chain.setCompleteMs(hasGap() ? 0 : cutMs);
             return Steps.END;
         }
+        boolean comparing = comparesLastBatch();
         var request = new FetchRequestData()
                 // Empty batches hold leader epochs and producers' sequences, and a plain consumer does not get all.
                 .setReplicaState(new FetchRequestData.ReplicaState().setReplicaId(PartitionClient.DEBUGGING_REPLICA_ID))
                 .setMaxWaitMs(500)
-                .setMinBytes(position < cut.getEndOffset() ? 1 : 0)
+                .setMinBytes(comparing || position < cut.getEndOffset() ? 1 : 0)
                 .setMaxBytes(FETCH_BYTES)
                 .setTopics(List.of(new FetchRequestData.FetchTopic()
                         .setTopicId(MetadataRecords.uuid(cut.getTopicId()))
                         .setPartitions(List.of(new FetchRequestData.FetchPartition()
                                 .setPartition(cut.getPartition())
                                 .setCurrentLeaderEpoch(cut.getLeaderEpoch())
-                                .setLastFetchedEpoch(chain.getLeaderEpoch() == cut.getLeaderEpoch() ? -1 : lastEpoch)
-                                .setFetchOffset(position)
-                                .setPartitionMaxBytes(FETCH_BYTES)))));
+                                .setLastFetchedEpoch(
+                                        comparing || chain.getLeaderEpoch() == cut.getLeaderEpoch() ? -1 : lastEpoch)
+                                .setFetchOffset(comparing ? position - 1 : position)
+                                .setPartitionMaxBytes(comparing ? 1 : FETCH_BYTES)))));
         // A copy on the connection's thread, so that the frame is released even if the node is stopping.
         return context.links()
                 .send(target.leader(), FETCH_VERSION, request, BackupContext.TIMEOUT_MS)
@@ -157,6 +159,21 @@ final class PartitionCopy {
                         return corruptFetches > 0 ? context.steps().pause(CORRUPT_RETRY_MS) : Steps.MORE;
                     }
                 });
+    }
+
+    /// Another leader must show that it has the chain's last batch, because it cannot compare epochs in its tier. A
+    /// compacted log may lack that batch, but is never tiered.
+    private boolean comparesLastBatch() {
+        return continues && !compacted && chain.getLeaderEpoch() != cut.getLeaderEpoch();
+    }
+
+    /// Logs with a batch of the same leader epoch at the same offset are equal up to there.
+    private void compareLastBatch(RecordBatch fetched) {
+        if (fetched.nextOffset() == position && fetched.partitionLeaderEpoch() == lastEpoch) {
+            chain.setLeaderEpoch(cut.getLeaderEpoch());
+        } else {
+            beginAgain();
+        }
     }
 
     /// Drops the records before the gap too. Consumers would pass a hole without notice, whereas an offset below the
@@ -198,10 +215,18 @@ final class PartitionCopy {
         // A fetch that had to wait may be empty without having compared the epochs.
         ByteBuffer records = fetched.records() instanceof BufferRecords it ? it.buffer() : ByteBuffer.allocate(0);
         boolean fetchedAny = records.hasRemaining();
+        var batches = new RecordBatches(records);
+        if (comparesLastBatch()) {
+            if (batches.tryNext() == RecordBatches.Step.BATCH) {
+                compareLastBatch(batches.batch());
+            } else {
+                countEmptyFetch();
+            }
+            return;
+        }
         if (fetchedAny || position >= cut.getEndOffset()) {
             chain.setLeaderEpoch(cut.getLeaderEpoch());
         }
-        var batches = new RecordBatches(records);
         while (position < cut.getEndOffset()
                 && batches.tryNext() == RecordBatches.Step.BATCH
                 && batches.batch().isCrcValid()) {
@@ -213,8 +238,15 @@ final class PartitionCopy {
         if (corruptFetches > MAX_CORRUPT_FETCHES) {
             throw failed("the batch there is corrupt");
         }
-        emptyFetches = position == before ? emptyFetches + 1 : 0;
-        if (emptyFetches > MAX_EMPTY_FETCHES) {
+        if (position == before) {
+            countEmptyFetch();
+        } else {
+            emptyFetches = 0;
+        }
+    }
+
+    private void countEmptyFetch() {
+        if (++emptyFetches > MAX_EMPTY_FETCHES) {
             throw failed("the leader returns no records");
         }
     }
