@@ -11,6 +11,7 @@ import io.moldau.common.hazard.Hazard;
 import io.moldau.log.PartitionLog;
 import io.moldau.metadata.controller.OperatorCalls;
 import io.moldau.metadata.controller.op.BackupCalls;
+import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.message.BackupStatusResponse;
 import io.moldau.metadata.message.OperateRequest;
 import io.moldau.testing.Await;
@@ -150,6 +151,13 @@ class TieredStorageTest {
         cluster.set(1, "log.dirs", directory.resolve("copy").toString()).start();
         admin.deleteTopics(List.of("orders")).all().get();
         await("the copy's hazard", () -> cluster.hazards(1).count(Hazard.TIER_STORE_SHARED) == 1);
+        await("its position after the deletion", () -> {
+            MetadataImage image = cluster.node(1).metadata().image();
+            try (var files = LiveFiles.walk(store())) {
+                return !image.tiers().removed().isEmpty()
+                        && files.anyMatch(file -> file.toString().endsWith("-" + image.offset()));
+            }
+        });
         cluster.stop(1);
 
         cluster.set(1, "log.dirs", volume.toString()).start();
