@@ -11,13 +11,12 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 
 /// Marks a broker that registers without a log directory that has replicas. Its volume may only be unmounted, and
 /// mounting it would then hide whatever the balancer has moved there. Pure.
 public final class LostDirectories {
     /// Time for an operator to notice. The mark has to end by itself, since replacing a disk needs no command.
-    static final long MARK_MS = TimeUnit.DAYS.toMillis(1);
+    static final long MARK_MS = 24 * 3_600_000L;
 
     private LostDirectories() {}
 
