@@ -16,12 +16,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntToLongFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Decides from brokers' reports that one of them hangs, before its session ends.
 ///
 /// A broker's witnesses are the in-sync followers of its partitions and the leaders that have it in their ISR. All
-/// of them must report it. A single witness may itself be the faulty one, and witnesses that miss other brokers too
+/// of them must report it. A single witness may itself be the faulty one, and witnesses that miss all their peers
 /// show a fault of the network, so then a heartbeat must be overdue as well.
 /// Each time that a broker is fenced this way, the next time takes twice the silence, which ends flapping.
 ///
@@ -78,7 +79,7 @@ public final class SilenceReports {
                     heartbeatAgeMs.applyAsLong(broker.id()) > request.getHeartbeatIntervalMs() + HEARTBEAT_GRACE_MS;
             boolean enough = overdue
                     ? !witnesses.isEmpty()
-                    : witnesses.size() > 1 && witnesses.stream().allMatch(id -> missesOnlyOne(reports.get(id), image));
+                    : witnesses.size() > 1 && witnesses.stream().allMatch(id -> isCredible(id, image));
             if (enough && witnesses.stream().allMatch(id -> names(reports.get(id), broker, count))) {
                 hung.add(new Hung(broker.id(), broker.epoch(), witnesses));
                 fencings.put(broker.id(), new Fencings(Math.min(count + 1, MAX_DOUBLINGS), nowNanos));
@@ -90,12 +91,19 @@ public final class SilenceReports {
         return hung;
     }
 
-    private static boolean missesOnlyOne(@Nullable Report report, MetadataImage image) {
-        return report != null
-                && report.request().getSilentList().stream()
-                                .filter(silent -> image.cluster().isActive(silent.getBrokerId()))
-                                .count()
-                        == 1;
+    /// False if the witness misses several brokers and hears none of those that it replicates with.
+    private boolean isCredible(int witness, MetadataImage image) {
+        Report report = reports.get(witness);
+        if (report == null) {
+            return false;
+        }
+        Set<Integer> missed = report.request().getSilentList().stream()
+                .map(SilentBroker::getBrokerId)
+                .filter(image.cluster()::isActive)
+                .collect(Collectors.toSet());
+        return missed.size() == 1
+                || peers(image.topics(), witness).stream()
+                        .anyMatch(id -> image.cluster().isActive(id) && !missed.contains(id));
     }
 
     private static boolean names(@Nullable Report report, BrokerRegistration broker, int doublings) {

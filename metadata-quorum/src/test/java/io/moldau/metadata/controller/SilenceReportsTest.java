@@ -87,7 +87,7 @@ class SilenceReportsTest {
     }
 
     @Test
-    void aWitnessThatMissesOtherBrokersTooAlsoNeedsAnOverdueHeartbeat() {
+    void aWitnessThatMissesAllItsPeersAlsoNeedsAnOverdueHeartbeat() {
         partition(0, 0, 1, 2);
         missesBroker3 = true;
         report(1, 2_000);
@@ -96,6 +96,15 @@ class SilenceReportsTest {
 
         heartbeatAgeMs = 2_600;
         assertThat(report(2, 2_000)).isTrue();
+    }
+
+    @Test
+    void witnessesThatMissAWholeRackCountWhileTheyHearEachOther() {
+        partition(0, 0, 1, 2);
+        partition(1, 1, 2, 3);
+        missesBroker3 = true;
+
+        assertThat(List.of(report(1, 2_000), report(2, 2_000))).containsExactly(false, true);
     }
 
     @Test
