@@ -53,7 +53,7 @@ final class BrokerLiveness {
     private final BrokerProcesses processes = new BrokerProcesses();
     private final SilenceReports silences = new SilenceReports();
     private final UnheardBrokers unheard = new UnheardBrokers();
-    private final ControllerReachability reachability = new ControllerReachability();
+    private final ControllerReachability reachability;
     private final AtomicReference<ClusterImage> watched = new AtomicReference<>();
 
     private EventLoop.@Nullable Timer probeTimer;
@@ -81,6 +81,7 @@ final class BrokerLiveness {
         this.fenceBroker = new FenceBroker(settings);
         long sessionNanos = TimeUnit.MILLISECONDS.toNanos(settings.brokerSessionTimeoutMs());
         this.heartbeats = new BrokerHeartbeats(sessionNanos);
+        this.reachability = new ControllerReachability(sessionNanos);
         this.crashes = new CrashDetector(sessionNanos);
         this.watch = new BrokerWatch(nodeId, settings.interBrokerListener(), probe, queue::signal, time, hazards);
     }

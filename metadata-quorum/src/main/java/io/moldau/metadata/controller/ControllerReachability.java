@@ -1,21 +1,26 @@
 package io.moldau.metadata.controller;
 
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 
 /// Decides whether the active controller hands over instead of fencing. Ratis pushes, so a leader that nobody can
 /// connect to keeps leading; it would fence every healthy broker.
 ///
-/// The successor has not heard the silent brokers either, so it fences them if they are really gone.
+/// If the silent brokers are really gone, the successor has never heard them, and fences them once it hears another.
+/// If all are gone, the first controller that is active for a second time does.
 ///
 /// Pure. Owned by the controller's thread, and kept across activations.
 final class ControllerReachability {
-    /// After a handover that failed, or came back to this node, the brokers are fenced.
-    private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
+    /// Longer than a round through five voters. After a handover that failed or came back, the brokers are fenced.
+    private static final int PAUSE_SESSIONS = 7;
 
+    private final long sessionNanos;
     private boolean handedOver;
     private long handedOverNanos;
+
+    ControllerReachability(long sessionNanos) {
+        this.sessionNanos = sessionNanos;
+    }
 
     /// A result of true counts as an attempt.
     ///
@@ -26,11 +31,11 @@ final class ControllerReachability {
     boolean shouldHandOver(
             List<Integer> brokers, IntPredicate silent, IntPredicate unheard, boolean reachedByVoter, long nowNanos) {
         List<Integer> missing = brokers.stream().filter(silent::test).toList();
-        boolean lostMost = missing.size() > Math.max(1, brokers.size() / 2)
-                && !missing.stream().allMatch(unheard::test);
-        boolean hearsNobody = !reachedByVoter && !missing.isEmpty() && missing.size() == brokers.size();
+        boolean neverHeard = missing.stream().allMatch(unheard::test);
+        boolean lostMost = missing.size() > Math.max(1, brokers.size() / 2) && !neverHeard;
+        boolean hearsNobody = !missing.isEmpty() && missing.size() == brokers.size() && (neverHeard || !reachedByVoter);
         boolean suspect = lostMost || hearsNobody;
-        if (!suspect || (handedOver && nowNanos - handedOverNanos < PAUSE_NANOS)) {
+        if (!suspect || (handedOver && (nowNanos - handedOverNanos) / PAUSE_SESSIONS < sessionNanos)) {
             return false;
         }
         handedOver = true;

@@ -74,17 +74,28 @@ class BrokerLivenessTest {
     }
 
     @Test
-    void aControllerThatNoVoterHasReachedHandsOverOnceAMinute() {
-        var reachability = new ControllerReachability();
-        List<Integer> brokers = List.of(1, 2);
+    void aSuccessorThatNoBrokerHasEverReachedHandsOverToo() {
+        cluster.failOver();
+        cluster.blockActiveController();
 
-        assertThat(reachability.shouldHandOver(brokers, _ -> true, _ -> true, true, 0))
+        cluster.run(60);
+
+        assertThat(fenced()).isEmpty();
+        assertThat(cluster.count(it -> it.partitionEpoch() == 0)).isEqualTo(6);
+    }
+
+    @Test
+    void theOnlyBrokersSilenceCountsOnceInSevenSessionsIfNoVoterReachesTheController() {
+        var reachability = new ControllerReachability(10);
+        List<Integer> brokers = List.of(1);
+
+        assertThat(reachability.shouldHandOver(brokers, _ -> true, _ -> false, true, 0))
                 .isFalse();
-        assertThat(reachability.shouldHandOver(brokers, _ -> true, _ -> true, false, 0))
+        assertThat(reachability.shouldHandOver(brokers, _ -> true, _ -> false, false, 0))
                 .isTrue();
-        assertThat(reachability.shouldHandOver(brokers, _ -> true, _ -> true, false, 59_000_000_000L))
+        assertThat(reachability.shouldHandOver(brokers, _ -> true, _ -> false, false, 69))
                 .isFalse();
-        assertThat(reachability.shouldHandOver(brokers, _ -> true, _ -> true, false, 60_000_000_000L))
+        assertThat(reachability.shouldHandOver(brokers, _ -> true, _ -> false, false, 70))
                 .isTrue();
     }
 
