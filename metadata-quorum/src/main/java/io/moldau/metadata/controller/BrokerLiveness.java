@@ -24,7 +24,9 @@ import io.moldau.wire.message.UnregisterBrokerRequestData;
 import io.moldau.wire.message.UnregisterBrokerResponseData;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -131,9 +133,13 @@ final class BrokerLiveness {
             handOver();
             return;
         }
-        for (BrokerHeartbeats.Expired expired : ended) {
-            crashes.forget(expired.brokerId());
-            fence(expired.brokerId(), expired.brokerEpoch(), "its session ended");
+        var epochs = new TreeMap<Integer, Long>();
+        ended.forEach(expired -> epochs.put(expired.brokerId(), expired.brokerEpoch()));
+        epochs.keySet().forEach(crashes::forget);
+        if (epochs.size() > 1 && queue.image().features().hasEligibleLeaderReplicas()) {
+            fence(epochs, "its session ended");
+        } else {
+            epochs.forEach((id, epoch) -> fence(id, epoch, "its session ended"));
         }
     }
 
@@ -184,11 +190,15 @@ final class BrokerLiveness {
     }
 
     private void fence(int brokerId, long brokerEpoch, String why) {
-        heartbeats.remove(brokerId);
-        queue.internal("fenceBroker", image -> fenceBroker.plan(image, brokerId, brokerEpoch), fenced -> {
-            if (fenced) {
-                metrics.brokerFenced(brokerId);
-                LOG.info("broker fenced: broker={} brokerEpoch={} reason=\"{}\"", brokerId, brokerEpoch, why);
+        fence(Map.of(brokerId, brokerEpoch), why);
+    }
+
+    private void fence(Map<Integer, Long> brokerEpochs, String why) {
+        brokerEpochs.keySet().forEach(heartbeats::remove);
+        queue.internal("fenceBroker", image -> fenceBroker.plan(image, brokerEpochs), fenced -> {
+            for (int id : fenced) {
+                metrics.brokerFenced(id);
+                LOG.info("broker fenced: broker={} brokerEpoch={} reason=\"{}\"", id, brokerEpochs.get(id), why);
             }
         });
     }

@@ -111,6 +111,17 @@ class BrokerLivenessTest {
     }
 
     @Test
+    void brokersThatWereFencedTogetherAllStayEligible() {
+        killAll();
+        cluster.runUntil("fenced", 60, () -> fenced().size() == 3);
+
+        restart(0);
+        cluster.run(1);
+
+        assertThat(cluster.count(it -> it.leader() == 0)).isEqualTo(6);
+    }
+
+    @Test
     void oneBrokerThatReturnsLeadsToo() {
         killAll();
 

@@ -8,6 +8,10 @@ import io.moldau.metadata.record.BrokerRegistrationChangeRecord;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import java.util.ArrayList;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// Fences a broker that was not heard of for the session time-out, or whose process is gone.
 public final class FenceBroker {
@@ -22,17 +26,33 @@ public final class FenceBroker {
     ///
     /// @param brokerEpoch of the registration that was found dead; one that has registered since stays as it is
     public ControllerResult<Boolean> plan(MetadataImage image, int brokerId, long brokerEpoch) {
-        BrokerRegistration broker = image.cluster().broker(brokerId);
-        if (broker == null || broker.fenced() || broker.epoch() != brokerEpoch) {
-            return ControllerResult.answer(false);
-        }
+        ControllerResult<Set<Integer>> result = plan(image, Map.of(brokerId, brokerEpoch));
+        return result.response().isEmpty()
+                ? ControllerResult.answer(false)
+                : ControllerResult.of(result.records(), true);
+    }
+
+    /// Fences several in one change of each partition, and responds with those that were fenced by this.
+    ///
+    /// @param brokerEpochs by broker id. Several only with eligible leaders: otherwise an ISR keeps one member
+    public ControllerResult<Set<Integer>> plan(MetadataImage image, Map<Integer, Long> brokerEpochs) {
+        var fenced = new TreeSet<Integer>();
         var records = new ArrayList<MetadataRecord>();
-        records.add(MetadataRecords.of(BrokerRegistrationChangeRecord.newBuilder()
-                .setBrokerId(brokerId)
-                .setBrokerEpoch(broker.epoch())
-                .setFenced(true)
-                .build()));
-        records.addAll(LeaderUpdates.brokerLeft(image, brokerId, settings));
-        return ControllerResult.of(records, true);
+        new TreeMap<>(brokerEpochs).forEach((id, epoch) -> {
+            BrokerRegistration broker = image.cluster().broker(id);
+            if (broker != null && !broker.fenced() && broker.epoch() == epoch) {
+                fenced.add(id);
+                records.add(MetadataRecords.of(BrokerRegistrationChangeRecord.newBuilder()
+                        .setBrokerId(id)
+                        .setBrokerEpoch(epoch)
+                        .setFenced(true)
+                        .build()));
+            }
+        });
+        if (fenced.isEmpty()) {
+            return ControllerResult.answer(fenced);
+        }
+        records.addAll(LeaderUpdates.brokersLeft(image, fenced, settings));
+        return ControllerResult.of(records, fenced);
     }
 }

@@ -16,8 +16,10 @@ import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.IntPredicate;
 
 /// What has to change in partitions when a broker comes or goes.
@@ -30,12 +32,17 @@ final class LeaderUpdates {
     /// The broker was fenced or unregistered. It leaves every ISR, except as its last member where there are no
     /// eligible leaders; what it led gets another leader, or none.
     static List<MetadataRecord> brokerLeft(MetadataImage image, int brokerId, ControllerSettings settings) {
-        return brokerLeft(image, brokerId, settings, SoleReplica.LOSES_LEADERSHIP);
+        return brokersLeft(image, Set.of(brokerId), settings);
+    }
+
+    /// Brokers that leave an ISR in one change all have its committed records, so all can become eligible leaders.
+    static List<MetadataRecord> brokersLeft(MetadataImage image, Set<Integer> brokers, ControllerSettings settings) {
+        return brokersLeft(image, brokers, settings, SoleReplica.LOSES_LEADERSHIP);
     }
 
     /// The broker leaves in order. As [#brokerLeft], but partitions of which it has the only replica stay with it.
     static List<MetadataRecord> brokerLeftInOrder(MetadataImage image, int brokerId, ControllerSettings settings) {
-        return brokerLeft(image, brokerId, settings, SoleReplica.KEEPS_LEADERSHIP);
+        return brokersLeft(image, Set.of(brokerId), settings, SoleReplica.KEEPS_LEADERSHIP);
     }
 
     private enum SoleReplica {
@@ -44,22 +51,22 @@ final class LeaderUpdates {
         KEEPS_LEADERSHIP
     }
 
-    private static List<MetadataRecord> brokerLeft(
-            MetadataImage image, int brokerId, ControllerSettings settings, SoleReplica sole) {
-        IntPredicate active = activeBut(image, brokerId);
+    private static List<MetadataRecord> brokersLeft(
+            MetadataImage image, Set<Integer> brokers, ControllerSettings settings, SoleReplica sole) {
+        IntPredicate active = activeBut(image, brokers);
         var rules = new TopicRules(image, settings);
         var records = new ArrayList<MetadataRecord>();
         for (TopicImage topic : image.topics().topics()) {
             PartitionRules topicRules = rules.of(topic.name());
             topic.partitions().forEach((id, partition) -> {
                 boolean concerned =
-                        partition.leader() == brokerId || partition.isr().contains(brokerId);
-                if (concerned && !(sole == SoleReplica.KEEPS_LEADERSHIP && isSole(partition, brokerId))) {
-                    new PartitionChange(partition, topic.id(), id, active, topicRules)
-                            .withoutInIsr(brokerId)
-                            .mode(topicRules.mode())
-                            .build()
-                            .ifPresent(records::add);
+                        brokers.contains(partition.leader()) || !Collections.disjoint(brokers, partition.isr());
+                if (concerned
+                        && !(sole == SoleReplica.KEEPS_LEADERSHIP
+                                && partition.replicas().size() == 1)) {
+                    var change = new PartitionChange(partition, topic.id(), id, active, topicRules);
+                    brokers.forEach(change::withoutInIsr);
+                    change.mode(topicRules.mode()).build().ifPresent(records::add);
                 }
             });
         }
@@ -218,9 +225,13 @@ final class LeaderUpdates {
 
     /// Who may lead, but for one. Asked for every partition of the cluster, so it is put together once.
     private static IntPredicate activeBut(MetadataImage image, int brokerId) {
+        return activeBut(image, Set.of(brokerId));
+    }
+
+    private static IntPredicate activeBut(MetadataImage image, Set<Integer> brokers) {
         var active = new HashSet<Integer>();
         for (BrokerRegistration broker : image.cluster().brokers()) {
-            if (broker.isActive() && broker.id() != brokerId) {
+            if (broker.isActive() && !brokers.contains(broker.id())) {
                 active.add(broker.id());
             }
         }
