@@ -109,21 +109,26 @@ public final class BalanceStatus {
     private BrokerLoad.Builder broker(BrokerRegistration broker) {
         BrokerMode mode = image.cluster().mode(broker.id());
         LoadReportRequest report = input.reports().getOrDefault(broker.id(), LoadReportRequest.getDefaultInstance());
-        String state = broker.fenced()
-                ? "fenced"
-                : broker.inControlledShutdown()
-                        ? "stopping"
-                        : mode.inMaintenance() ? "maintenance" : mode.takesReplicas() ? "active" : "draining";
         return BrokerLoad.newBuilder()
                 .setBrokerId(broker.id())
                 .setRack(Objects.requireNonNullElse(broker.rack(), ""))
-                .setState(state)
+                .setState(state(broker, mode))
                 .setSlow(mode.slow())
                 .setReporting(input.reports().containsKey(broker.id()))
                 .setDiskTotalBytes(report.getDiskTotalBytes())
                 .setDiskFreeBytes(report.getDiskFreeBytes())
                 .setDiskLatencyMicros(report.getDiskLatencyMicros())
                 .setProduceLatencyMicros(report.getProduceLatencyMicros());
+    }
+
+    private static String state(BrokerRegistration broker, BrokerMode mode) {
+        if (!broker.isActive()) {
+            return broker.fenced() ? "fenced" : "stopping";
+        }
+        if (mode.inMaintenance()) {
+            return "maintenance";
+        }
+        return !mode.takesReplicas() ? "draining" : mode.hasLostDirectory() ? "lost_directory" : "active";
     }
 
     private void count(

@@ -126,6 +126,7 @@ class BalancerSimulationTest {
         cluster.run(200);
         assertThat(cluster.count(it -> it.replicas().contains(1))).isEqualTo(12);
         assertThat(cluster.count(it -> it.replicas().contains(2))).isPositive();
+        assertThat(cluster.status().getBrokers(1).getState()).isEqualTo("lost_directory");
 
         cluster.change(1, UNDRAIN);
         cluster.runUntil("moved", 600, () -> cluster.count(it -> it.replicas().contains(1)) < 12);

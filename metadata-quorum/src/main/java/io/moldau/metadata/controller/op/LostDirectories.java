@@ -2,13 +2,11 @@ package io.moldau.metadata.controller.op;
 
 import io.moldau.common.MoldauVersion;
 import io.moldau.common.Uuid;
-import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.message.RegisterBrokerRequest;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -22,23 +20,26 @@ public final class LostDirectories {
 
     public static List<MetadataRecord> marked(MetadataImage image, RegisterBrokerRequest request, long nowMs) {
         int id = request.getBrokerId();
-        BrokerRegistration existing = image.cluster().broker(id);
-        if (existing == null || !image.features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_10)) {
+        Set<Uuid> present = Set.copyOf(MetadataRecords.uuids(request.getLogDirsList()));
+        if (present.isEmpty() || !image.features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_10)) {
             return List.of();
         }
-        Set<Uuid> missing = new HashSet<>(existing.logDirs());
-        MetadataRecords.uuids(request.getLogDirsList()).forEach(missing::remove);
-        missing.remove(Uuid.ZERO);
-        boolean hadReplicas = !missing.isEmpty()
-                && image.topics().topics().stream()
-                        .flatMap(topic -> topic.partitions().values().stream())
-                        .anyMatch(partition -> missing.contains(partition.directory(id)));
+        // Not by the previous registration, which lacks a directory that failed during that run.
+        boolean hadReplicas = image.topics().topics().stream()
+                .flatMap(topic -> topic.partitions().values().stream())
+                .map(partition -> partition.directory(id))
+                .anyMatch(directory -> !isReserved(directory) && !present.contains(directory));
         return hadReplicas
                 ? List.of(image.cluster()
                         .mode(id)
                         .withLostDirectory(nowMs + MARK_MS)
                         .toRecord(id))
                 : List.of();
+    }
+
+    /// Such as unassigned and lost (KIP-858).
+    private static boolean isReserved(Uuid directory) {
+        return directory.mostSignificantBits() == 0;
     }
 
     /// The records that end the marks which have expired.

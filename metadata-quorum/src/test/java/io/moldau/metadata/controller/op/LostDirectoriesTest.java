@@ -9,6 +9,7 @@ import io.moldau.metadata.controller.TestImages;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.message.RegisterBrokerRequest;
 import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.metadata.record.BrokerRegistrationChangeRecord;
 import io.moldau.metadata.record.FeatureLevelRecord;
 import io.moldau.metadata.record.FeatureRange;
 import io.moldau.metadata.record.FormatLevels;
@@ -106,6 +107,20 @@ class LostDirectoriesTest {
 
         assertThat(partition().uncleanEpoch()).isZero();
         assertThat(image.cluster().modeMap()).isEmpty();
+    }
+
+    @Test
+    void aDirectoryThatFailedDuringTheLastRunCounts() {
+        create(MoldauVersion.LEVEL_10);
+        apply(List.of(MetadataRecords.of(BrokerRegistrationChangeRecord.newBuilder()
+                .setBrokerEpoch(100)
+                .setReplaceLogDirs(true)
+                .addLogDirs(MetadataRecords.id(new Uuid(62, 0)))
+                .build())));
+
+        restart(0, new Uuid(62, 0));
+
+        assertThat(image.cluster().mode(0).hasLostDirectory()).isTrue();
     }
 
     @Test
