@@ -25,6 +25,7 @@ final class BrokerModel {
 
     final @Nullable String rack;
     final boolean up;
+    final boolean gone;
     final boolean draining;
 
     /// Whether it may get replicas.
@@ -60,6 +61,7 @@ final class BrokerModel {
         this.index = index;
         this.rack = broker == null || !hasRacks ? null : broker.rack();
         this.up = broker != null && broker.isActive();
+        this.gone = !up && input.gone().contains(id);
         this.draining = input.isDraining(id);
         boolean healthy = up && !draining && input.image().cluster().mode(id).shouldLead();
         this.target = healthy && broker != null && broker.takesReplicas();

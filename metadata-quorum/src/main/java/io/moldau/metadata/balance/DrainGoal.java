@@ -78,8 +78,8 @@ final class DrainGoal implements Goal {
         if (to.draining || partition.has(to)) {
             return Kind.REPLICATION_FACTOR;
         }
-        // A replica that is down covers no rack, and replacing it ranks first.
-        if (from.up && partition.rackGain(from, to) < 0) {
+        // A replica that is gone covers no rack, and replacing it ranks first.
+        if (!from.gone && partition.rackGain(from, to) < 0) {
             return Kind.RACKS;
         }
         if (!to.target) {

@@ -3,6 +3,9 @@ package io.moldau.metadata.balance;
 import io.moldau.metadata.image.BrokerMode;
 import io.moldau.metadata.image.ClusterImage;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Watches the brokers, and says why no move for balance should start. Owned by the controller's thread. Times
@@ -13,6 +16,7 @@ public final class Settling {
 
     private List<State> brokers = List.of();
     private long changedMs;
+    private Map<Integer, Long> downSinceMs = Map.of();
 
     /// @return whether a broker has joined, left, restarted or changed its mode since the last call
     public boolean observe(ClusterImage cluster, long nowMs) {
@@ -24,7 +28,18 @@ public final class Settling {
         }
         brokers = now;
         changedMs = nowMs;
+        downSinceMs = now.stream()
+                .filter(broker -> !broker.active() && !broker.mode().inMaintenance())
+                .collect(Collectors.toMap(State::id, broker -> downSinceMs.getOrDefault(broker.id(), nowMs)));
         return true;
+    }
+
+    /// The brokers that have been down for the settle time, and not for a permitted stop.
+    public Set<Integer> gone(BalanceSettings settings, long nowMs) {
+        return downSinceMs.entrySet().stream()
+                .filter(down -> nowMs - down.getValue() >= settings.settleMs())
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     /// Null if moves for balance may start.

@@ -245,7 +245,8 @@ final class Balancer {
                 time.milliseconds(),
                 controller.balance().enabled(),
                 Set.of(),
-                running.avoidedBrokers());
+                running.avoidedBrokers(),
+                settling.gone(settings, nowMs()));
     }
 
     private void apply(ApplyMoves.Work work, Map<PartitionKey, String> reasonsToCancel) {

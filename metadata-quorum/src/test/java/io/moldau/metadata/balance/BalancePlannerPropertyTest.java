@@ -49,9 +49,7 @@ class BalancePlannerPropertyTest {
         assertThat(move.to()).doesNotHaveDuplicates().hasSameSizeAs(move.from()).allMatch(cluster::isActive);
         assertThat(move.added()).allMatch(id -> cluster.mode(id).shouldLead());
         if (racks(cluster, List.copyOf(cluster.brokerMap().keySet())) > 1) {
-            List<Integer> running =
-                    move.from().stream().filter(cluster::isActive).toList();
-            assertThat(racks(cluster, move.to())).isGreaterThanOrEqualTo(racks(cluster, running));
+            assertThat(racks(cluster, move.to())).isGreaterThanOrEqualTo(racks(cluster, move.from()));
         }
         assertThat(move.reason()).isNotBlank();
         assertThat(partition.isReassigning()).isFalse();

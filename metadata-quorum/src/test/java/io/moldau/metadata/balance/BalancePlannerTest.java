@@ -108,7 +108,7 @@ class BalancePlannerTest {
     }
 
     @Test
-    void aDrainGivesUpARackOnlyForABrokerThatIsDownAndHasNoNeighbour() {
+    void aDrainGivesUpARackOnlyForABrokerThatIsGoneAndHasNoNeighbour() {
         var cluster = new LoadedCluster()
                 .broker(0, "a", false)
                 .broker(1, "a", false)
@@ -118,11 +118,31 @@ class BalancePlannerTest {
         assertThat(cluster.plan().blockers()).extracting(Blocker::kind).containsExactly(Blocker.Kind.RACKS);
 
         assertThat(cluster.broker(2, "b", true).plan().moves())
+                .as("during a restart")
+                .isEmpty();
+
+        assertThat(BalancePlanner.plan(cluster.input().withDraining(2), Scope.DRAINS)
+                        .moves())
                 .extracting(Move::to)
                 .containsExactly(List.of(0, 1));
 
         cluster.broker(3, "b", false).partitions("large", 1, GIB, 0, 3);
-        assertThat(cluster.plan().moves()).extracting(Move::to).containsExactly(List.of(0, 3));
+        assertThat(BalancePlanner.plan(cluster.input().withDraining(2), Scope.DRAINS)
+                        .moves())
+                .extracting(Move::to)
+                .containsExactly(List.of(0, 3));
+    }
+
+    @Test
+    void aBrokerIsGoneOnceItHasBeenDownForTheSettleTime() {
+        var cluster = LoadedCluster.of(3);
+        var settling = new Settling();
+        long settleMs = BalanceSettings.DEFAULTS.settleMs();
+
+        settling.observe(cluster.broker(1, null, true).image().cluster(), 0);
+        settling.observe(cluster.broker(2, null, true).image().cluster(), 1);
+
+        assertThat(settling.gone(BalanceSettings.DEFAULTS, settleMs)).containsExactly(1);
     }
 
     @Test
