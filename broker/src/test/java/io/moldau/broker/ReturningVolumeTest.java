@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
 import io.moldau.common.hazard.Hazard;
+import io.moldau.log.PartitionLog;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.testing.Await;
 import java.io.IOException;
@@ -18,11 +19,14 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -42,7 +46,10 @@ class ReturningVolumeTest {
 
     @BeforeEach
     void start() throws Exception {
-        cluster = TestCluster.combined(data, 1).addBroker(2).start();
+        cluster = TestCluster.combined(data, 1)
+                .addBroker(2)
+                .set(1, "replica.fetch.max.bytes", "1")
+                .start();
         try (var admin = Admin.create(client())) {
             admin.createTopics(List.of(new NewTopic("t", Map.of(0, List.of(2)))))
                     .all()
@@ -90,13 +97,33 @@ class ReturningVolumeTest {
         assertOriginalIsSetAside();
     }
 
-    @Test
-    void aReplicaThatWasInSyncSinceIsDeletedThoughThePartitionIsIdle() throws Exception {
+    private void startWithoutAndThenWithTheVolume() throws Exception {
         Files.move(data.resolve("node-2"), data.resolve("volume"));
         cluster.start().stop(2);
         Files.move(data.resolve("node-2"), data.resolve("mount-point"));
         Files.move(data.resolve("volume"), data.resolve("node-2"));
         cluster.start();
+    }
+
+    @Test
+    void aPartialCopyOfTheCurrentLeaderIsDeleted() throws Exception {
+        startWithoutAndThenWithTheVolume();
+        write("later");
+        throttleBroker1();
+        reassign(1);
+        Await.until(
+                "the first batch",
+                () -> cluster.node(1).logDirs().get(PARTITION) instanceof PartitionLog log && log.logEndOffset() > 0);
+
+        reassign(2);
+
+        Await.until("the removal", () -> !Files.exists(data.resolve("node-1/t-0")));
+        assertThat(cluster.node(1).logDirs().strays().values()).allMatch(List::isEmpty);
+    }
+
+    @Test
+    void aReplicaThatWasInSyncSinceIsDeletedThoughThePartitionIsIdle() throws Exception {
+        startWithoutAndThenWithTheVolume();
 
         moveTo(1);
 
@@ -105,6 +132,21 @@ class ReturningVolumeTest {
         assertThat(data.resolve("node-1/t-0/00000000000000000000.log"))
                 .content(ISO_8859_1)
                 .contains("original");
+    }
+
+    /// The first fetch passes, and no further one.
+    private void throttleBroker1() throws Exception {
+        var rate = new ConfigEntry("follower.replication.throttled.rate", "1");
+        var replicas = new ConfigEntry("follower.replication.throttled.replicas", "*");
+        try (var admin = Admin.create(client())) {
+            admin.incrementalAlterConfigs(Map.of(
+                            new ConfigResource(ConfigResource.Type.BROKER, "1"),
+                                    List.of(new AlterConfigOp(rate, AlterConfigOp.OpType.SET)),
+                            new ConfigResource(ConfigResource.Type.TOPIC, "t"),
+                                    List.of(new AlterConfigOp(replicas, AlterConfigOp.OpType.SET))))
+                    .all()
+                    .get();
+        }
     }
 
     private void assertOriginalIsSetAside() throws IOException {

@@ -63,6 +63,9 @@ final class FollowerAppends {
     /// Owned by the mailbox: the term whose leader has committed all records here, although none is of its epoch.
     private @Nullable FollowerTerm committedBy;
 
+    /// The last leader epoch in which a leader has found this log to be a prefix of its own, -1 if none has.
+    private volatile int matchedEpoch = -1;
+
     /// Of the last fetch while it was throttled.
     private volatile int fetchedBytes;
 
@@ -135,6 +138,9 @@ final class FollowerAppends {
                 outcome = carryOut(term, () -> {
                     this.leaderHighWatermark = leaderHighWatermark;
                     joinOffset = leaderHighWatermark;
+                    if (size > 0 && matchedEpoch != term.leaderEpoch()) {
+                        matchedEpoch = term.leaderEpoch();
+                    }
                     if (log.view().logEndOffset() == fetchOffset && size > 0 && !paused) {
                         if (isEmpty()) {
                             copying = true;
@@ -213,6 +219,10 @@ final class FollowerAppends {
         }
         ByteBuffer batches = records.buffer();
         return batches.getLong(batches.position() + RecordBatch.BASE_OFFSET_OFFSET) < fetchOffset;
+    }
+
+    int matchedEpoch() {
+        return matchedEpoch;
     }
 
     boolean hasCaughtUp() {

@@ -77,7 +77,7 @@ public final class PartitionChangesPublisher implements MetadataPublisher {
                                 before.topics().partition(gone.topicId(), gone.partition()),
                                 remaining)
                         || (registry.get(gone.topicPartition()) instanceof HostedPartition.Online(Partition it)
-                                && RemovedReplicas.descendFrom(it.log(), remaining)));
+                                && RemovedReplicas.descendFrom(it, remaining)));
     }
 
     private TopicSettings settingsOf(

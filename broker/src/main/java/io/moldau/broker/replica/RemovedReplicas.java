@@ -35,6 +35,12 @@ final class RemovedReplicas {
                         || log.view().localLogStartOffset() == log.logEndOffset());
     }
 
+    /// A running replica also knows whom it has copied from. A partial copy ends in an old epoch all the same.
+    static boolean descendFrom(Partition replica, PartitionRegistration partition) {
+        return replica.followerAppends.matchedEpoch() >= partition.uncleanEpoch()
+                || descendFrom(replica.log(), partition);
+    }
+
     /// Whether the replica was in sync until its removal. An idle partition's log has no later epoch to show that.
     static boolean wasInSync(int brokerId, @Nullable PartitionRegistration before, PartitionRegistration now) {
         return before != null && before.isr().contains(brokerId) && before.uncleanEpoch() == now.uncleanEpoch();
