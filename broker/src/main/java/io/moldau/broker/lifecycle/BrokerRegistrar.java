@@ -292,7 +292,8 @@ public final class BrokerRegistrar implements MetadataPublisher {
         // Usual while the quorum elects; a node that starts alone is there before its controller is.
         var level = error == Errors.NOT_CONTROLLER ? Level.DEBUG : Level.INFO;
         LOG.atLevel(level).log("registration failed node={} error={} message=\"{}\"", brokerId, error, message);
-        if (keepTrying.getAsBoolean()) {
+        // The controller ends its wait for absent brokers by itself, but starts it again after a handover.
+        if (keepTrying.getAsBoolean() || error == Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE) {
             lifecycle.extendRegistration(time.nanoseconds());
         }
         return lifecycle.onRegistrationFailed(error, message, time.nanoseconds());
