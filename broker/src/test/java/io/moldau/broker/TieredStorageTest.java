@@ -153,9 +153,15 @@ class TieredStorageTest {
         await("the copy's hazard", () -> cluster.hazards(1).count(Hazard.TIER_STORE_SHARED) == 1);
         await("its position after the deletion", () -> {
             MetadataImage image = cluster.node(1).metadata().image();
+            // The original's position can have the same term and offset.
+            String own = "%016x-%d-%d"
+                    .formatted(
+                            image.history().lastActivationId().leastSignificantBits(),
+                            image.provenance().epoch(),
+                            image.offset());
             try (var files = LiveFiles.walk(store())) {
                 return !image.tiers().removed().isEmpty()
-                        && files.anyMatch(file -> file.toString().endsWith("-" + image.offset()));
+                        && files.anyMatch(file -> file.toString().endsWith(own));
             }
         });
         cluster.stop(1);
