@@ -4,6 +4,7 @@ import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.hazard.Hazards;
 import io.moldau.common.time.Time;
+import io.moldau.metadata.controller.ControllerReachability.Decision;
 import io.moldau.metadata.controller.op.BrokerHeartbeat;
 import io.moldau.metadata.controller.op.FenceBroker;
 import io.moldau.metadata.controller.op.LostDirectories;
@@ -129,7 +130,10 @@ final class BrokerLiveness {
         if (handingOver) {
             return;
         }
-        if (ended.stream().anyMatch(it -> isUnfenced(it.brokerId(), it.brokerEpoch())) && mayBeUnreachable(now)) {
+        Decision decision = ended.stream().anyMatch(it -> isUnfenced(it.brokerId(), it.brokerEpoch()))
+                ? judgeSilence(now)
+                : Decision.FENCE;
+        if (decision == Decision.HAND_OVER) {
             handOver();
             return;
         }
@@ -141,27 +145,30 @@ final class BrokerLiveness {
         } else {
             epochs.forEach((id, epoch) -> fence(id, epoch, "its session ended"));
         }
+        if (decision == Decision.FENCE_AND_HAND_OVER) {
+            // Behind the fencing, or the successor would begin another round.
+            queue.internal("handOver", _ -> ControllerResult.answer(true), _ -> handOver());
+        }
     }
 
-    private boolean mayBeUnreachable(long now) {
+    private Decision judgeSilence(long now) {
         List<Integer> others = queue.image().cluster().brokers().stream()
                 .filter(broker -> !broker.fenced() && broker.id() != nodeId)
                 .map(BrokerRegistration::id)
                 .toList();
         long overdueNanos = TimeUnit.MILLISECONDS.toNanos(settings.brokerSessionTimeoutMs()) / 2;
         return quorum.state().voters().size() > 1
-                && reachability.shouldHandOver(
+                ? reachability.decide(
                         others,
                         id -> heartbeats.ageNanos(id, now) >= overdueNanos,
                         unheard::contains,
                         quorum.isReachedByVoter(),
-                        now);
+                        now)
+                : Decision.FENCE;
     }
 
     private void handOver() {
-        LOG.warn(
-                "Most brokers are silent, so this controller may be unreachable and hands over before it fences them: node={}",
-                nodeId);
+        LOG.warn("Most brokers are silent, so this controller may be unreachable and hands over: node={}", nodeId);
         handingOver = true;
         var _ = CompletableFuture.runAsync(() -> quorum.resign(HANDOVER_TIMEOUT_MS), loop.worker())
                 .whenComplete((_, failure) -> {

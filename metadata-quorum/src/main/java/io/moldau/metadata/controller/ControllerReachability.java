@@ -7,12 +7,19 @@ import java.util.function.IntPredicate;
 /// connect to keeps leading; it would fence every healthy broker.
 ///
 /// If the silent brokers are really gone, the successor has never heard them, and fences them once it hears another.
-/// If all are gone, the first controller that is active for a second time does.
+/// If all are gone, the first controller that is active for a second time does. It hands over once more, since
+/// brokers that cannot reach it would stay fenced.
 ///
 /// Pure. Owned by the controller's thread, and kept across activations.
 final class ControllerReachability {
     /// Longer than a round through five voters. After a handover that failed or came back, the brokers are fenced.
     private static final int PAUSE_SESSIONS = 7;
+
+    enum Decision {
+        FENCE,
+        HAND_OVER,
+        FENCE_AND_HAND_OVER
+    }
 
     private final long sessionNanos;
     private boolean handedOver;
@@ -22,24 +29,26 @@ final class ControllerReachability {
         this.sessionNanos = sessionNanos;
     }
 
-    /// A result of true counts as an attempt.
+    /// A result of [Decision#HAND_OVER] counts as an attempt.
     ///
     /// @param brokers the unfenced ones in other processes
     /// @param silent whether a broker's heartbeats are long overdue
     /// @param unheard whether it has never contacted this controller in this term
     /// @param reachedByVoter whether another voter's requests reach this controller
-    boolean shouldHandOver(
+    Decision decide(
             List<Integer> brokers, IntPredicate silent, IntPredicate unheard, boolean reachedByVoter, long nowNanos) {
         List<Integer> missing = brokers.stream().filter(silent::test).toList();
         boolean neverHeard = missing.stream().allMatch(unheard::test);
         boolean lostMost = missing.size() > Math.max(1, brokers.size() / 2) && !neverHeard;
         boolean hearsNobody = !missing.isEmpty() && missing.size() == brokers.size() && (neverHeard || !reachedByVoter);
-        boolean suspect = lostMost || hearsNobody;
-        if (!suspect || (handedOver && (nowNanos - handedOverNanos) / PAUSE_SESSIONS < sessionNanos)) {
-            return false;
+        if (!lostMost && !hearsNobody) {
+            return Decision.FENCE;
+        }
+        if (handedOver && (nowNanos - handedOverNanos) / PAUSE_SESSIONS < sessionNanos) {
+            return Decision.FENCE_AND_HAND_OVER;
         }
         handedOver = true;
         handedOverNanos = nowNanos;
-        return true;
+        return Decision.HAND_OVER;
     }
 }

@@ -346,10 +346,11 @@ final class BalancedCluster {
         return count.get();
     }
 
-    /// While all brokers are up, only a move could shrink an ISR or change the number of replicas.
+    /// While all brokers are up and reach every controller, only a move could shrink an ISR or change the number of
+    /// replicas.
     private void check() {
         assertThat(faults.faults()).isEmpty();
-        boolean allUp = brokers.values().stream().allMatch(broker -> broker.up);
+        boolean allUp = unreachable < 0 && brokers.values().stream().allMatch(broker -> broker.up);
         forEach((key, partition) -> {
             boolean replicated =
                     partition.isr().size() >= partition.originalReplicas().size();

@@ -2,6 +2,7 @@ package io.moldau.metadata.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.metadata.controller.ControllerReachability.Decision;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.partition.PartitionRegistration;
 import java.util.ArrayList;
@@ -85,18 +86,45 @@ class BrokerLivenessTest {
     }
 
     @Test
+    void anUnreachableControllerThatIsActiveTwiceLeavesNoBrokerFenced() {
+        int unreachable = cluster.activeController();
+        cluster.blockActiveController();
+        cluster.runUntil("a handover", 15, () -> cluster.activeController() != unreachable);
+        while (cluster.activeController() != unreachable) {
+            cluster.failOver();
+        }
+
+        cluster.run(20);
+
+        assertThat(cluster.activeController()).isNotEqualTo(unreachable);
+        assertThat(fenced()).isEmpty();
+        assertThat(cluster.count(PartitionRegistration::hasLeader)).isEqualTo(6);
+    }
+
+    @Test
+    void handoversEndWhenAllBrokersAreGone() {
+        killAll();
+        cluster.runUntil("fenced", 60, () -> fenced().size() == 3);
+        cluster.run(2);
+        int term = cluster.image().provenance().epoch();
+
+        cluster.run(200);
+
+        assertThat(cluster.image().provenance().epoch()).isEqualTo(term);
+    }
+
+    @Test
     void theOnlyBrokersSilenceCountsOnceInSevenSessionsIfNoVoterReachesTheController() {
         var reachability = new ControllerReachability(10);
         List<Integer> brokers = List.of(1);
 
-        assertThat(reachability.shouldHandOver(brokers, _ -> true, _ -> false, true, 0))
-                .isFalse();
-        assertThat(reachability.shouldHandOver(brokers, _ -> true, _ -> false, false, 0))
-                .isTrue();
-        assertThat(reachability.shouldHandOver(brokers, _ -> true, _ -> false, false, 69))
-                .isFalse();
-        assertThat(reachability.shouldHandOver(brokers, _ -> true, _ -> false, false, 70))
-                .isTrue();
+        assertThat(reachability.decide(brokers, _ -> true, _ -> false, true, 0)).isEqualTo(Decision.FENCE);
+        assertThat(reachability.decide(brokers, _ -> true, _ -> false, false, 0))
+                .isEqualTo(Decision.HAND_OVER);
+        assertThat(reachability.decide(brokers, _ -> true, _ -> false, false, 69))
+                .isEqualTo(Decision.FENCE_AND_HAND_OVER);
+        assertThat(reachability.decide(brokers, _ -> true, _ -> false, false, 70))
+                .isEqualTo(Decision.HAND_OVER);
     }
 
     @Test
