@@ -170,12 +170,17 @@ class TieredStorageTest {
         assertReplay();
         await("the original's hazard", () -> cluster.hazards(1).count(Hazard.TIER_STORE_SHARED) == 1);
         admin.deleteTopics(List.of("orders")).all().get();
-        await("the purge", () -> {
-            for (var hazard : cluster.hazards(1).all()) {
-                Files.deleteIfExists(store().resolve(hazard.text().replaceAll(".* object (\\S+) .*", "$1")));
+        for (var hazard : cluster.hazards(1).all()) {
+            String prefix = hazard.text().replaceAll(".* objects (\\S+)\\* .*", "$1");
+            try (var files = LiveFiles.walk(store())) {
+                for (Path file : files.toList()) {
+                    if (store().relativize(file).toString().startsWith(prefix)) {
+                        Files.deleteIfExists(file);
+                    }
+                }
             }
-            return bytesIn(store()) < 100;
-        });
+        }
+        await("the purge", () -> bytesIn(store()) < 100);
     }
 
     @Test

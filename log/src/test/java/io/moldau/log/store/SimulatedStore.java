@@ -29,6 +29,7 @@ public final class SimulatedStore implements ObjectStore {
     private final List<Consumer<String>> deletionWatchers = new ArrayList<>();
     private BiConsumer<String, ObjectContent> putWatcher = (_, _) -> {};
     private boolean down;
+    private boolean refusesReplacements;
     private double failureRate;
     private long bytesPut;
 
@@ -42,6 +43,11 @@ public final class SimulatedStore implements ObjectStore {
 
     public synchronized void setDown(boolean isDown) {
         down = isDown;
+    }
+
+    /// As a bucket whose objects are immutable.
+    public synchronized void refuseReplacements() {
+        refusesReplacements = true;
     }
 
     /// The share of requests that fail. A third of the failed writes take effect later, and a third of the failed puts
@@ -83,6 +89,9 @@ public final class SimulatedStore implements ObjectStore {
     public synchronized void put(String key, ObjectContent content) throws StoreException {
         ObjectKeys.check(key);
         putWatcher.accept(key, content);
+        if (refusesReplacements && objects.containsKey(key)) {
+            throw new StoreException(StoreException.Kind.DENIED, "'" + key + "' exists in " + location + ".");
+        }
         ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(content.size()));
         try {
             content.read(0, bytes);

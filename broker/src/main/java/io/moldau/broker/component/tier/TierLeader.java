@@ -124,10 +124,10 @@ final class TierLeader {
             return false;
         }
         if (proposed != null) {
+            proposed = null;
             // A copy from before this commit would take its objects for those of a failed upload.
             ownership.announce();
         }
-        proposed = null;
         if (!tier.manifest().equals(manifestName)) {
             try {
                 manifest = TierManifest.of(tiers.objects(), tiers.prefix(partition), tier);

@@ -13,21 +13,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.Supplier;
 
 /// Keeps a copy of the cluster from deleting the original's objects. Metadata can be copied, so it alone does not
 /// authorize a deletion. Brokers write their metadata position to the store, as the name of an empty object, and delete
 /// only while their metadata contains all of those. Owned by [TierTask].
 final class TierOwnership {
-    /// Another broker of this cluster can be ahead, but not for so long.
+    /// Another broker of this cluster can be a term ahead, but not for so long while the controllers are reachable.
     private static final long LAG_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private record Unknown(MetadataPosition position, long sinceNanos) {
         boolean isForeign(MetadataImage image, long nowNanos) {
-            boolean mayArrive = position.term() > image.provenance().epoch() || position.isOfSameActivationAs(image);
+            // A copy has an activation of its own, so only a broker of this cluster is ahead in the same one.
+            boolean mayArrive = position.isOfSameActivationAs(image)
+                    || (position.term() > image.provenance().epoch() && nowNanos - sinceNanos < LAG_NANOS);
             return switch (position.relationOf(image)) {
                 case CONTAINS -> false;
-                case BEHIND -> !mayArrive || nowNanos - sinceNanos >= LAG_NANOS;
+                case BEHIND -> !mayArrive;
                 case DIVERGED, FOREIGN -> true;
             };
         }
@@ -70,7 +73,15 @@ final class TierOwnership {
     void announce() throws StoreException {
         MetadataPosition own = seen.get();
         if (!own.isNone() && !own.equals(announced)) {
-            objects.put(TierNames.position(image.get().tiers().storeId(), own), new byte[0]);
+            String key = TierNames.position(image.get().tiers().storeId(), own);
+            try {
+                objects.put(key, new byte[0]);
+            } catch (StoreException e) {
+                // Other brokers write the same key, and a store may refuse to replace an object.
+                if (objects.list(key, "", 1).stream().noneMatch(it -> it.key().equals(key))) {
+                    throw e;
+                }
+            }
             announced = own;
         }
     }
@@ -82,10 +93,12 @@ final class TierOwnership {
         MetadataPosition own = seen.get();
         var found = new TreeMap<String, Unknown>();
         List<String> superseded = new ArrayList<>();
+        var newest = new LongAccumulator(Math::max, -1);
         objects.forEach(TierNames.positions(image.get().tiers().storeId()), entry -> {
             if (!(TierNames.positionOf(entry.key()) instanceof MetadataPosition position)) {
                 return;
             }
+            newest.accumulate(position.offset());
             if (position.relationOf(image.get()) != Relation.CONTAINS) {
                 if (found.size() < ObjectStore.MAX_KEYS) {
                     found.put(entry.key(), unknown.getOrDefault(entry.key(), new Unknown(position, now)));
@@ -97,6 +110,10 @@ final class TierOwnership {
         unknown = found;
         checked = true;
         report(now);
+        if (newest.get() < announced.offset()) {
+            // An operator has deleted the positions, as the hazard advises.
+            announced = MetadataPosition.NONE;
+        }
         announce();
         if (!superseded.isEmpty()) {
             objects.delete(superseded);
@@ -104,12 +121,7 @@ final class TierOwnership {
     }
 
     private void report(long nowNanos) {
-        String foreign = unknown.entrySet().stream()
-                .filter(it -> it.getValue().isForeign(image.get(), nowNanos))
-                .map(Map.Entry::getKey)
-                .findFirst()
-                .orElse(null);
-        if (foreign == null) {
+        if (unknown.values().stream().noneMatch(it -> it.isForeign(image.get(), nowNanos))) {
             hazards.clear(Hazard.TIER_STORE_SHARED, "");
             return;
         }
@@ -118,8 +130,10 @@ final class TierOwnership {
                 "",
                 "A cluster with metadata that this broker lacks has used the tiered storage in " + objects.location()
                         + ": a copy of this cluster, its original, or this cluster before its metadata was restored."
-                        + " This broker deletes no objects there. Stop the cluster that is not to continue, for good."
-                        + " Then delete its object " + foreign + " from the store. The remaining cluster may then"
-                        + " delete what only the other one has uploaded.");
+                        + " This broker deletes no objects there. If it cannot reach its controllers, fix only that."
+                        + " Otherwise stop the cluster that is not to continue, for good."
+                        + " Then delete all objects "
+                        + TierNames.positions(image.get().tiers().storeId())
+                        + "* from the store. The remaining cluster may then delete what only the other one has uploaded.");
     }
 }

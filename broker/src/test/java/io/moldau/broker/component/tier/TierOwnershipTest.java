@@ -78,8 +78,42 @@ class TierOwnershipTest {
     }
 
     @Test
-    void aPositionThatStaysAheadRaisesTheHazard() throws StoreException {
+    void aPositionThatTheRemedyDeletedIsWrittenAgain() throws StoreException {
+        Broker original = new Broker();
+        original.ownership.check();
+        List<String> own = store.keys();
+
+        store.delete(own);
+
+        assertThat(original.mayDeleteAfterCheck()).isTrue();
+        assertThat(store.keys()).hasSize(1).isEqualTo(own);
+    }
+
+    @Test
+    void aBrokerThatGetsNoMetadataTakesItsPeersForNoCopy() throws StoreException {
         new Broker().advance().ownership.announce();
+        Broker behind = new Broker();
+        behind.ownership.check();
+
+        time.advanceMillis(600_000);
+
+        assertThat(behind.mayDeleteAfterCheck()).isFalse();
+        assertThat(behind.hazards.all()).isEmpty();
+    }
+
+    @Test
+    void aStoreMayRefuseToReplaceAPosition() throws StoreException {
+        new Broker().ownership.announce();
+        store.refuseReplacements();
+
+        assertThat(new Broker().mayDeleteAfterCheck()).isTrue();
+    }
+
+    @Test
+    void aPositionThatStaysATermAheadRaisesTheHazard() throws StoreException {
+        MetadataPosition own = MetadataPosition.of(shared);
+        var ahead = new MetadataPosition(own.incarnation(), new Uuid(5, 2), own.term() + 1, own.offset() + 9);
+        store.put(TierNames.position(shared.tiers().storeId(), ahead), new byte[0]);
         Broker behind = new Broker();
         behind.ownership.check();
 
