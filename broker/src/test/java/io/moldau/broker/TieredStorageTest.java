@@ -52,6 +52,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tiered storage on nodes of this process, as Kafka's clients see it.
 @SuppressWarnings("NullAway.Init") // Each test starts its own cluster.
@@ -350,10 +352,21 @@ class TieredStorageTest {
         assertThat(read("read_committed", 40)).hasSize(40).startsWith("k0").endsWith("k39");
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
     @RunsIn(Part.CI)
-    void aBackupCopiesWhatAnUncleanLeaderHasReplacedAndMovedToTheTier() throws Exception {
+    void aBackupCopiesWhatAnUncleanLeaderHasReplacedAndMovedToTheTier(boolean wasCompacted) throws Exception {
         start(3, List.of(2, 3));
+        send("common");
+        if (wasCompacted) {
+            PartitionLog log = logOn(2);
+            log.appendAsFollower(new BatchBuilder()
+                    .baseOffset(2)
+                    .partitionLeaderEpoch(log.leaderEpochs().latestEpoch())
+                    .append(firstMs, null, null)
+                    .build());
+            send("after the gap");
+        }
         alter(new ConfigResource(ConfigResource.Type.TOPIC, "orders"), "unclean.leader.election.enable", "true");
         cluster.stop(3);
         send("discarded");
@@ -364,7 +377,7 @@ class TieredStorageTest {
         for (int i = 0; i < 21; i++) {
             send("later");
         }
-        await("local deletion", () -> offset(OffsetSpec.earliestLocal()) > 1);
+        await("local deletion", () -> offset(OffsetSpec.earliestLocal()) > 10);
 
         backUp();
 
@@ -373,6 +386,33 @@ class TieredStorageTest {
             pieces.append(file.toString().endsWith(".log") ? Files.readString(file, ISO_8859_1) : "");
         }
         assertThat(pieces.indexOf("acknowledged")).isNotNegative();
+    }
+
+    @Test
+    @RunsIn(Part.CI)
+    void aBackupNeedsNoTierAfterACleanElection() throws Exception {
+        start(2, List.of(1, 2));
+        send("backed up");
+        alter(new ConfigResource(ConfigResource.Type.TOPIC, "orders"), "local.retention.ms", "1");
+        await(
+                "local deletion",
+                () -> logOn(1).view().localLogStartOffset() == 1
+                        && logOn(2).view().localLogStartOffset() == 1);
+        backUp();
+        Files.move(store(), directory.resolve("unmounted"));
+        reassign(2, 1);
+        elect(2);
+
+        backUp();
+
+        assertThat(cluster.node(1)
+                        .metadata()
+                        .image()
+                        .backups()
+                        .backup()
+                        .getLast()
+                        .getCopiedBytes())
+                .isZero();
     }
 
     private void backUp() throws Exception {

@@ -6,6 +6,7 @@ import io.moldau.broker.peer.ExpiredTag;
 import io.moldau.broker.peer.PartitionClient;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.MoldauVersion;
 import io.moldau.log.piece.PieceIndex;
 import io.moldau.log.piece.Pieces;
 import io.moldau.log.store.StoreException;
@@ -13,6 +14,7 @@ import io.moldau.metadata.message.CutResponse.Offsets;
 import io.moldau.metadata.message.SavedChain;
 import io.moldau.metadata.message.SavedPage;
 import io.moldau.metadata.message.SavedRange;
+import io.moldau.metadata.partition.EpochGenerations;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.wire.message.FetchRequestData;
 import io.moldau.wire.message.FetchResponseData;
@@ -46,6 +48,8 @@ final class PartitionCopy {
     private final Offsets cut;
     private final String prefix;
     private final boolean compacted;
+    /// Whether the leader can show the chain's last batch. A topic that was compacted once may be tiered now.
+    private boolean comparable;
     private final PendingPiece pending;
     private SavedChain.Builder chain;
     private long start;
@@ -71,6 +75,11 @@ final class PartitionCopy {
         this.cut = target.offsets();
         this.start = cut.getStartOffset();
         this.compacted = compacted;
+        NodeContext node = context.node();
+        this.comparable = !compacted
+                || !node.resolver()
+                        .logConfig(target.topic(), node.image().configs())
+                        .compact();
         this.prefix = BackupStore.prefix(run.source(), cut.getTopicId(), cut.getPartition());
         this.chain = SavedChain.newBuilder();
         if (before == null
@@ -162,9 +171,19 @@ final class PartitionCopy {
     }
 
     /// Another leader must show that it has the chain's last batch, because it cannot compare epochs in its tier. A
-    /// compacted log may lack that batch, but is never tiered.
+    /// log with `cleanup.policy=compact` may lack that batch, but is never tiered.
     private boolean comparesLastBatch() {
-        return continues && !compacted && chain.getLeaderEpoch() != cut.getLeaderEpoch();
+        return continues && comparable && chain.getLeaderEpoch() != cut.getLeaderEpoch();
+    }
+
+    /// Since the chain was last known to be part of the log. The metadata records unclean ones from level 10 on.
+    private boolean hadOnlyCleanElections() {
+        var partition =
+                context.node().image().topics().partition(MetadataRecords.uuid(cut.getTopicId()), cut.getPartition());
+        return context.level().isAtLeast(MoldauVersion.LEVEL_10)
+                && partition != null
+                && partition.uncleanEpoch() <= chain.getLeaderEpoch()
+                && !EpochGenerations.differ(chain.getLeaderEpoch(), cut.getLeaderEpoch());
     }
 
     /// Logs with a batch of the same leader epoch at the same offset are equal up to there.
@@ -205,6 +224,11 @@ final class PartitionCopy {
         }
         if (error == Errors.OFFSET_OUT_OF_RANGE && LogStarts.allowsGap(target)) {
             outOfRange = true;
+            return;
+        }
+        if (error == Errors.KAFKA_STORAGE_ERROR && comparesLastBatch() && hadOnlyCleanElections()) {
+            // The batch may be in an unreadable tier, which must not cost all topics their backup.
+            comparable = false;
             return;
         }
         if (error != Errors.NONE) {
