@@ -104,7 +104,8 @@ public record PartitionTier(Partition partition) {
         }
     }
 
-    private boolean conflicts(TierPointer tier) {
+    /// As [#conflicts()], for a pointer that need not be committed.
+    public boolean conflicts(TierPointer tier) {
         LogView view = partition.log().view();
         return tier.hasRecords()
                 && view.localLogStartOffset() < tier.endOffset()

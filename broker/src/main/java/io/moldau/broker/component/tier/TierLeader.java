@@ -115,8 +115,9 @@ final class TierLeader {
         }
         TierPointer tier = settings.pointers().get(partition.topicPartition().partition());
         if (tier == null) {
-            // The pointer precedes the first object, so that the topic's deletion finds all objects.
-            commit = tiers.commitStart(partition, leaderEpoch, partition.logStartOffset());
+            // The pointer precedes the first object, so that the topic's deletion finds all objects. It does not give
+            // up the offsets below the local log yet, which restored metadata may find in the store.
+            commit = tiers.commitStart(partition, leaderEpoch, 0);
             return false;
         }
         if (proposed != null && proposed.generation() > tier.generation()) {
@@ -139,6 +140,10 @@ final class TierLeader {
             garbageSinceNanos.keySet().retainAll(garbage);
             deleted.retainAll(garbage);
         }
+        if (Math.max(tier.startOffset(), tier.endOffset()) < localStart()
+                && rebuild(settings, tier, manifest.pieces(), image)) {
+            return true;
+        }
         long nowMs = node.time().milliseconds();
         long now = node.time().nanoseconds();
         if (ownership.mayDelete() && now - nextCleanupNanos >= 0) {
@@ -155,12 +160,72 @@ final class TierLeader {
         }
     }
 
-    /// Without its manifest the tier can neither grow nor shrink, until an operator gives up its records.
+    private long localStart() {
+        return partition.log().view().localLogStartOffset();
+    }
+
+    /// Proposes the pieces that were uploaded after a pointer that restored metadata has brought back.
+    private boolean rebuild(TierSettings settings, TierPointer tier, List<Piece> readable, MetadataImage image)
+            throws StoreException {
+        if (!settings.enabled() || (!tier.hasRecords() && localStart() <= tier.startOffset())) {
+            return false;
+        }
+        // Below an empty tier, this history's own manifests are of failed commits, and their records were deleted.
+        Predicate<String> eligible = name -> tier.hasRecords()
+                || !TierNames.isOfThisHistory(name, image.cluster().incarnation(), leaderEpoch);
+        TierRebuild.Found found;
+        try {
+            found = new TierRebuild(tiers.objects(), tiers.prefix(partition), tier, readable)
+                    .find(localStart(), eligible);
+        } catch (StoreException e) {
+            if (!isLoss(e)) {
+                throw e;
+            }
+            LOG.warn("Cannot rebuild the tier partition={}: {}", partition.topicPartition(), e.getMessage());
+            return false;
+        }
+        if (found == null) {
+            return false;
+        }
+        var next = new TierManifest(found.pieces(), List.of());
+        var pointer = new TierPointer(
+                tier.generation() + 1,
+                found.startOffset(),
+                found.endOffset(),
+                found.endEpoch(),
+                next.bytes(),
+                freshName(tier, image) + TierNames.MANIFEST);
+        // Replicas would replace their logs by a tier that disagrees with them.
+        if (partition.tier().conflicts(pointer)) {
+            LOG.warn(
+                    "Cannot rebuild the tier partition={}: the local log has other records",
+                    partition.topicPartition());
+            return false;
+        }
+        next.put(tiers.objects(), tiers.prefix(partition) + pointer.manifest());
+        LOG.warn(
+                "The metadata has an older tier than the store. Rebuilding it partition={} startOffset={} endOffset={}",
+                partition.topicPartition(),
+                pointer.startOffset(),
+                pointer.endOffset());
+        send(pointer);
+        return true;
+    }
+
+    private static boolean isLoss(StoreException failure) {
+        return failure.kind() == StoreException.Kind.NOT_FOUND || failure.kind() == StoreException.Kind.CORRUPT;
+    }
+
+    /// Without its manifest or a later one the tier can neither grow nor shrink, until an operator gives up its
+    /// records.
     private boolean replaceLostManifest(
             TierSettings settings, TierPointer tier, MetadataImage image, StoreException failure)
             throws StoreException {
-        if (failure.kind() != StoreException.Kind.NOT_FOUND && failure.kind() != StoreException.Kind.CORRUPT) {
+        if (!isLoss(failure)) {
             throw failure;
+        }
+        if (rebuild(settings, tier, List.of(), image)) {
+            return true;
         }
         if (tier.hasRecords() && !settings.deleting()) {
             throw new StoreException(
@@ -313,7 +378,7 @@ final class TierLeader {
             pieces.add(uploaded.piece());
         }
         var next = new TierManifest(pieces, garbage);
-        String name = freshName(tier, image) + ".manifest";
+        String name = freshName(tier, image) + TierNames.MANIFEST;
         next.put(tiers.objects(), tiers.prefix(partition) + name);
         return new Written(name, next.bytes());
     }

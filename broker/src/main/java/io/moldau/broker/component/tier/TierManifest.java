@@ -70,10 +70,11 @@ public record TierManifest(List<Piece> pieces, List<String> garbage) {
 
     /// @param prefix of the partition
     public static TierManifest of(ObjectStore store, String prefix, TierPointer tier) throws StoreException {
-        if (tier.manifest().isEmpty()) {
-            return EMPTY;
-        }
-        ByteBuffer in = FORMAT.get(store, prefix + tier.manifest());
+        return tier.manifest().isEmpty() ? EMPTY : read(store, prefix + tier.manifest());
+    }
+
+    static TierManifest read(ObjectStore store, String key) throws StoreException {
+        ByteBuffer in = FORMAT.get(store, key);
         try {
             var pieces = new ArrayList<Piece>();
             for (int left = in.getInt(); left > 0; left--) {
@@ -85,7 +86,7 @@ public record TierManifest(List<Piece> pieces, List<String> garbage) {
             }
             return new TierManifest(pieces, garbage);
         } catch (BufferUnderflowException e) {
-            throw StoreException.corrupt(store, prefix + tier.manifest(), "its counts exceed its size");
+            throw StoreException.corrupt(store, key, "its counts exceed its size");
         }
     }
 

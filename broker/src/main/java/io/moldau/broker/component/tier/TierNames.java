@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// The keys of tiered storage: `STORE/TOPIC/PARTITION/INCARNATION-EPOCH-GENERATION-RANDOM.KIND`. No key is written
 /// twice.
 public final class TierNames {
+    static final String MANIFEST = ".manifest";
+    private static final Pattern OBJECT = Pattern.compile("([^-]*)-(\\d{1,9})-(\\d{1,18})-[^-]*");
     private static final Pattern POSITION =
             Pattern.compile(".*/position-([0-9a-f]{32})-([0-9a-f]{32})-(\\d{1,9})-(\\d{1,18})");
 
@@ -60,20 +62,28 @@ public final class TierNames {
                 + HexFormat.of().toHexDigits(random.nextLong());
     }
 
-    /// Whether no commit can ever name an object that the manifest of `generation` lacks. Objects from before a
-    /// recovery
-    /// or a restore of the metadata never qualify: a manifest that this metadata does not know may need them.
+    /// Whether no commit can ever name an object that the manifest of `generation` lacks. Objects from before
+    /// a recovery or a restore of the metadata never qualify: a manifest that this metadata lacks may need them.
     static boolean isAbandoned(String name, Uuid incarnation, int leaderEpoch, long generation) {
-        String[] parts = name.split("-", -1);
-        if (parts.length != 4
-                || !parts[0].equals(tag(incarnation))
-                || !parts[1].matches("\\d{1,9}")
-                || !parts[2].matches("\\d{1,18}")) {
+        Matcher parts = OBJECT.matcher(name);
+        if (!parts.matches() || !isOfThisHistory(name, incarnation, leaderEpoch)) {
             return false;
         }
-        int epoch = Integer.parseInt(parts[1]);
-        return !EpochGenerations.differ(epoch, leaderEpoch)
-                && (epoch < leaderEpoch || (epoch == leaderEpoch && Long.parseLong(parts[2]) <= generation));
+        int epoch = Integer.parseInt(parts.group(2));
+        return epoch < leaderEpoch || (epoch == leaderEpoch && Long.parseLong(parts.group(3)) <= generation);
+    }
+
+    /// Whether the object was written since the last recovery or restore of the metadata.
+    static boolean isOfThisHistory(String name, Uuid incarnation, int leaderEpoch) {
+        Matcher parts = OBJECT.matcher(name);
+        return parts.matches()
+                && parts.group(1).equals(tag(incarnation))
+                && !EpochGenerations.differ(Integer.parseInt(parts.group(2)), leaderEpoch);
+    }
+
+    static boolean isManifestAfter(String name, long generation) {
+        Matcher parts = OBJECT.matcher(name);
+        return parts.matches() && name.endsWith(MANIFEST) && Long.parseLong(parts.group(3)) > generation;
     }
 
     private static String tag(Uuid id) {

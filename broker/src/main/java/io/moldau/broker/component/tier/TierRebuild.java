@@ -1,0 +1,136 @@
+package io.moldau.broker.component.tier;
+
+import io.moldau.broker.component.tier.TierManifest.Piece;
+import io.moldau.log.piece.PieceIndex;
+import io.moldau.log.piece.Pieces;
+import io.moldau.log.store.ObjectStore;
+import io.moldau.log.store.StoreException;
+import io.moldau.metadata.image.TierPointer;
+import io.moldau.wire.record.RecordBatches;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Finds a partition's pieces in the store after the metadata has returned to an older pointer. Every method blocks.
+///
+/// The store does not say which manifests were committed, or by which copy of the cluster. The newest committed one is
+/// never deleted, so pieces count only if all later manifests agree on them.
+///
+/// @param prefix of the partition
+/// @param known the pointer in the metadata
+/// @param readable the pieces of that pointer, none if its manifest is lost
+record TierRebuild(ObjectStore objects, String prefix, TierPointer known, List<Piece> readable) {
+
+    /// @param endEpoch the leader epoch of the last record
+    record Found(List<Piece> pieces, long startOffset, int endEpoch) {
+
+        long endOffset() {
+            return pieces.getLast().endOffset();
+        }
+    }
+
+    /// The pieces up to the local log and to the pointer's end. Null if the store lacks them, or if they would start
+    /// after a record that is readable now: the metadata may have been restored to undo its deletion.
+    ///
+    /// @param eligible by the name of a manifest
+    /// @throws StoreException of kind CORRUPT if the manifests contradict each other or the pointer
+    @Nullable
+    Found find(long localStart, Predicate<String> eligible) throws StoreException {
+        var names = new TreeSet<String>();
+        objects.forEach(prefix, entry -> names.add(entry.key().substring(prefix.length())));
+        List<String> manifests = names.stream()
+                .filter(name -> TierNames.isManifestAfter(name, known.generation()) && eligible.test(name))
+                .toList();
+        long end = known.hasRecords() ? Math.max(known.endOffset(), localStart) : localStart;
+        List<Piece> later = presentTail(agreed(manifests, end), names);
+        if (later.isEmpty()) {
+            return null;
+        }
+        long start = startOf(later);
+        if (known.hasRecords() && start < known.endOffset()) {
+            requireKnownEnd(later);
+        }
+        var pieces = new ArrayList<>(known.hasRecords() ? readable : List.of());
+        if (pieces.isEmpty()) {
+            return start > Math.max(localStart, known.startOffset())
+                    ? null
+                    : new Found(later, Math.max(start, known.startOffset()), lastEpoch(later.getLast()));
+        }
+        later.stream().filter(it -> it.endOffset() > known.endOffset()).forEach(pieces::add);
+        return start > known.endOffset() ? null : new Found(pieces, known.startOffset(), lastEpoch(later.getLast()));
+    }
+
+    /// The longest list of pieces up to the one that reaches `end`. Retention only removes pieces from the start.
+    private List<Piece> agreed(List<String> manifests, long end) throws StoreException {
+        List<Piece> longest = List.of();
+        String source = "";
+        for (String name : manifests) {
+            TierManifest manifest = TierManifest.read(objects, prefix + name);
+            int last = manifest.pieceFor(end - 1);
+            if (last == manifest.pieces().size() || (last == 0 && startOf(manifest.pieces()) >= end)) {
+                continue;
+            }
+            List<Piece> pieces = manifest.pieces().subList(0, last + 1);
+            int common = Math.min(longest.size(), pieces.size());
+            if (!tail(longest, common).equals(tail(pieces, common))) {
+                throw new StoreException(
+                        StoreException.Kind.CORRUPT,
+                        "The manifests " + source + " and " + name + " in '" + prefix + "' list different pieces"
+                                + " for the same offsets. Move the one that is not this cluster's out of the store.");
+            }
+            if (pieces.size() > longest.size()) {
+                longest = pieces;
+                source = name;
+            }
+        }
+        return longest;
+    }
+
+    private long startOf(List<Piece> pieces) throws StoreException {
+        return Pieces.index(objects, prefix + pieces.getFirst().name()).baseOffset();
+    }
+
+    private static List<Piece> tail(List<Piece> pieces, int count) {
+        return pieces.subList(pieces.size() - count, pieces.size());
+    }
+
+    /// The manifest of a failed commit can outlive the pieces that it lists.
+    private static List<Piece> presentTail(List<Piece> pieces, Set<String> names) {
+        long present = pieces.reversed().stream()
+                .takeWhile(it -> names.containsAll(Pieces.keys(it.name())))
+                .count();
+        return tail(pieces, (int) present);
+    }
+
+    private void requireKnownEnd(List<Piece> pieces) throws StoreException {
+        for (Piece piece : pieces) {
+            if (piece.endOffset() == known.endOffset() && lastEpoch(piece) == known.endEpoch()) {
+                return;
+            }
+        }
+        throw new StoreException(
+                StoreException.Kind.CORRUPT,
+                "The manifests in '" + prefix + "' are of another history: no piece ends at offset " + known.endOffset()
+                        + " in leader epoch " + known.endEpoch() + ".");
+    }
+
+    private int lastEpoch(Piece piece) throws StoreException {
+        String name = prefix + piece.name();
+        List<PieceIndex.Chunk> chunks = Pieces.index(objects, name).chunks();
+        if (chunks.isEmpty()) {
+            throw StoreException.corrupt(objects, Pieces.indexKey(name), "it has no batch with a leader epoch");
+        }
+        ByteBuffer bytes = ByteBuffer.allocate(chunks.getLast().size());
+        Pieces.read(objects, name, chunks.getLast(), bytes);
+        var batches = new RecordBatches(bytes.flip());
+        int epoch = -1;
+        while (batches.next()) {
+            epoch = batches.batch().partitionLeaderEpoch();
+        }
+        return epoch;
+    }
+}

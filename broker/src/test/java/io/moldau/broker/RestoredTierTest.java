@@ -1,0 +1,158 @@
+package io.moldau.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.broker.lifecycle.PositionFile;
+import io.moldau.log.dir.RunMarks;
+import io.moldau.log.storage.NioLogStorage;
+import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// The controller is restored from a copy that predates the last uploads to the tier.
+@RunsIn(Part.CI)
+@SuppressWarnings("NullAway.Init") // Each test starts its own cluster.
+class RestoredTierTest {
+    private static final int CONTROLLER = 9;
+    private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+    private static final Duration WAIT = Duration.ofSeconds(60);
+
+    @TempDir
+    private Path data;
+
+    private TestCluster cluster;
+    private int written;
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "its manifest was deleted, orders, 1",
+        "its manifest is in the store, orders, 600000",
+        "it has no records, other, 1"
+    })
+    void theTierIsRebuiltFromTheStore(String pointer, String firstTopic, int deleteDelayMs) throws Exception {
+        try (var _ = cluster = cluster(deleteDelayMs)) {
+            cluster.start();
+            try (Admin admin = admin()) {
+                admin.createTopics(List.of(tiered("orders"), tiered("other")))
+                        .all()
+                        .get();
+            }
+            writeToTier(new TopicPartition(firstTopic, 0));
+            written = firstTopic.equals("orders") ? written : 0;
+            stop();
+            AcceptedMetadataTest.copy(data.resolve("node-9"), data.resolve("backup"));
+            List<Path> known = manifests();
+            cluster.start();
+            writeToTier(ORDERS);
+            if (firstTopic.equals("orders") && deleteDelayMs == 1) {
+                Await.until(
+                        "the old manifest is deleted",
+                        WAIT,
+                        () -> known.stream().noneMatch(Files::exists));
+            }
+            stop();
+
+            Files.move(data.resolve("node-9"), data.resolve("lost"));
+            Files.move(data.resolve("backup"), data.resolve("node-9"));
+            RunMarks.invalidate(new NioLogStorage(), data.resolve("node-1"));
+            Files.delete(data.resolve("node-1").resolve(PositionFile.NAME));
+            cluster.start();
+            writeToTier(ORDERS);
+
+            assertThat(keys()).isEqualTo(IntStream.range(0, written).boxed().toList());
+        }
+    }
+
+    private TestCluster cluster(int deleteDelayMs) throws Exception {
+        String address = "127.0.0.1:" + TestCluster.freePorts(1).getFirst();
+        var nodes = new TestCluster(data)
+                .add(CONTROLLER, "process.roles", "controller", "listeners", "CONTROLLER://" + address)
+                .add(1, "process.roles", "broker", "listeners", "PLAINTEXT://127.0.0.1:0");
+        for (int id : List.of(CONTROLLER, 1)) {
+            nodes.set(id, "controller.quorum.voters", CONTROLLER + "@" + address)
+                    .set(id, "remote.log.storage.system.enable", "true")
+                    .set(id, "moldau.store.url", "file:" + Files.createDirectories(data.resolve("store")))
+                    .set(id, "remote.log.manager.task.interval.ms", "100")
+                    .set(id, "moldau.tier.delete.delay.ms", "" + deleteDelayMs);
+        }
+        return nodes;
+    }
+
+    private static NewTopic tiered(String name) {
+        return new NewTopic(name, 1, (short) 1)
+                .configs(Map.of(
+                        "remote.storage.enable", "true", "segment.bytes", "1048576", "local.retention.bytes", "1"));
+    }
+
+    private void stop() {
+        cluster.stop(1);
+        cluster.stop(CONTROLLER);
+    }
+
+    private Admin admin() {
+        return Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
+    }
+
+    private List<Path> manifests() throws Exception {
+        try (var files = Files.walk(data.resolve("store"))) {
+            return files.filter(it -> it.toString().endsWith(".manifest")).toList();
+        }
+    }
+
+    /// Fills two segments, and waits until they are only in the tier.
+    private void writeToTier(TopicPartition partition) throws Exception {
+        try (var producer = new KafkaProducer<>(
+                        Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers()),
+                        new StringSerializer(),
+                        new StringSerializer());
+                Admin admin = admin()) {
+            for (int i = 0; i < 5; i++) {
+                producer.send(new ProducerRecord<>(partition.topic(), "" + written++, "x".repeat(400_000)))
+                        .get();
+            }
+            Await.until(
+                    "the local segments are deleted",
+                    WAIT,
+                    () -> admin.listOffsets(Map.of(partition, OffsetSpec.earliestLocal()))
+                                    .partitionResult(partition)
+                                    .get()
+                                    .offset()
+                            >= written - 2);
+        }
+    }
+
+    private List<Integer> keys() {
+        var keys = new ArrayList<Integer>();
+        try (var consumer = new KafkaConsumer<>(
+                Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers()),
+                new StringDeserializer(),
+                new StringDeserializer())) {
+            consumer.assign(List.of(ORDERS));
+            consumer.seekToBeginning(List.of(ORDERS));
+            Await.until("the last record is read", WAIT, () -> {
+                consumer.poll(Duration.ofMillis(100)).forEach(record -> keys.add(Integer.parseInt(record.key())));
+                return consumer.position(ORDERS) == written;
+            });
+        }
+        return keys;
+    }
+}

@@ -1,0 +1,127 @@
+package io.moldau.broker.component.tier;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.moldau.broker.component.tier.TierManifest.Piece;
+import io.moldau.broker.component.tier.TierRebuild.Found;
+import io.moldau.common.Uuid;
+import io.moldau.log.piece.PieceIndex;
+import io.moldau.log.piece.Pieces;
+import io.moldau.log.store.ObjectContent;
+import io.moldau.log.store.SimulatedStore;
+import io.moldau.log.store.StoreException;
+import io.moldau.metadata.image.TierPointer;
+import io.moldau.wire.record.BatchBuilder;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Random;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Each piece has ten offsets. The pointer knows two pieces, and two more were uploaded after it.
+@SuppressWarnings("NullAway.Init")
+class TierRebuildTest {
+    private static final String PREFIX = "store/topic/0/";
+    private static final TierPointer KNOWN = new TierPointer(2, 0, 20, 1, 0, "old.manifest");
+
+    private final Random random = new Random(1);
+    private final SimulatedStore objects = new SimulatedStore("file:/tier", random, () -> 0, _ -> {});
+    private List<Piece> all;
+
+    @BeforeEach
+    void upload() throws StoreException {
+        all = List.of(piece(0, 0), piece(10, 1), piece(20, 1), piece(30, 2));
+    }
+
+    @Test
+    void aLostManifestIsRebuiltUpToTheLocalLog() throws Exception {
+        manifest(4, all);
+
+        assertThat(find(KNOWN, List.of(), 40)).isEqualTo(new Found(all, 0, 2));
+        assertThat(find(KNOWN, List.of(), 25)).isEqualTo(new Found(all.subList(0, 3), 0, 1));
+        assertThat(find(KNOWN, List.of(), 0)).isEqualTo(new Found(all.subList(0, 2), 0, 1));
+        assertThat(find(KNOWN, List.of(), 41)).isNull();
+    }
+
+    @Test
+    void recordsThatThePointerHasDeletedStayDeleted() throws Exception {
+        manifest(4, all);
+
+        assertThat(find(KNOWN.startingAt(25), List.of(), 40)).isEqualTo(new Found(all, 25, 2));
+    }
+
+    @Test
+    void earlierManifestsDoNotCount() throws Exception {
+        manifest(2, all);
+
+        assertThat(find(KNOWN, List.of(), 40)).isNull();
+    }
+
+    @Test
+    void whatALaterDeletionDroppedIsKeptWhileItIsInTheStore() throws Exception {
+        manifest(5, all.subList(2, 4));
+        assertThat(find(KNOWN, all.subList(0, 2), 40)).isEqualTo(new Found(all, 0, 2));
+
+        manifest(4, all);
+        assertThat(find(KNOWN, List.of(), 40)).isEqualTo(new Found(all, 0, 2));
+
+        objects.delete(Pieces.keys(PREFIX + all.getFirst().name()));
+        assertThat(find(KNOWN, List.of(), 40)).isEqualTo(new Found(all.subList(1, 4), 10, 2));
+    }
+
+    @Test
+    void theStartDoesNotPassReadableRecords() throws Exception {
+        manifest(5, all.subList(3, 4));
+        assertThat(find(KNOWN, all.subList(0, 2), 40)).as("in the tier").isNull();
+
+        manifest(4, all.subList(1, 4));
+        assertThat(find(KNOWN, List.of(), 5)).as("in the local log").isNull();
+    }
+
+    @Test
+    void manifestsOfTwoHistoriesAreNamed() throws Exception {
+        String own = manifest(4, all);
+        String copy = manifest(4, List.of(all.get(0), all.get(1), all.get(2), piece(30, 2)));
+
+        assertThatThrownBy(() -> find(KNOWN, List.of(), 40)).hasMessageContainingAll(own, copy);
+        assertThat(find(KNOWN, List.of(), 30)).isEqualTo(new Found(all.subList(0, 3), 0, 1));
+    }
+
+    @Test
+    void aManifestThatDoesNotDescendFromThePointerIsRefused() throws Exception {
+        manifest(4, List.of(all.get(0), piece(10, 7), piece(20, 7)));
+
+        assertThatThrownBy(() -> find(KNOWN, List.of(), 30)).hasMessageContaining("another history");
+    }
+
+    private @Nullable Found find(TierPointer known, List<Piece> readable, long localStart) throws StoreException {
+        return new TierRebuild(objects, PREFIX, known, readable).find(localStart, _ -> true);
+    }
+
+    private String manifest(long generation, List<Piece> pieces) throws StoreException {
+        String name = TierNames.fresh(Uuid.ZERO, 0, generation, random) + TierNames.MANIFEST;
+        new TierManifest(pieces, List.of()).put(objects, PREFIX + name);
+        return name;
+    }
+
+    private Piece piece(long offset, int leaderEpoch) throws StoreException {
+        var batch = new BatchBuilder().baseOffset(offset).partitionLeaderEpoch(leaderEpoch);
+        for (int i = 0; i < 10; i++) {
+            batch.append(0, null, null);
+        }
+        ByteBuffer built = batch.build();
+        byte[] bytes = new byte[built.remaining()];
+        built.get(bytes);
+        ObjectContent records = ObjectContent.of(bytes);
+        var chunks = Pieces.scan(records, offset, offset + 10, Pieces.CHUNK_BYTES);
+        String name = TierNames.fresh(Uuid.ZERO, leaderEpoch, offset / 10 + 1, random);
+        Pieces.put(
+                objects,
+                PREFIX + name,
+                records,
+                new PieceIndex(offset, offset + 10, chunks, List.of(), ByteBuffer.allocate(0)));
+        return new Piece(name, offset + 10, (int) records.size(), 0, 0);
+    }
+}
