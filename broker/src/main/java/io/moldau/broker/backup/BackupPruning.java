@@ -14,14 +14,16 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/// Deletes old cuts of one source, and the objects that nothing needs then. It may run beside a backup.
+/// Deletes old cuts of one source, and the objects that nothing needs then. It may run beside a backup or a restore.
 ///
 /// The order is what makes that safe. A run writes its checkpoint before it uploads, then checks that the cut which it
 /// continues still exists, and deletes the checkpoint after it has written its own cut. So objects are listed and cuts
-/// are deleted first, then checkpoints are read, and the remaining cuts last.
+/// are deleted first, then checkpoints are read, and the remaining cuts last. A [CutPin] works like a checkpoint.
 public record BackupPruning(BackupStore store, String source) {
     /// A run rewrites its checkpoint far more often. One that finds it deleted gives up.
     private static final long ABANDONED_MS = TimeUnit.DAYS.toMillis(1);
+    /// A pin is written once, so this is the longest restore that it protects.
+    private static final long ABANDONED_RESTORE_MS = TimeUnit.DAYS.toMillis(7);
 
     public record Result(int cuts, int keptCuts, int objects, long bytes) {}
 
@@ -29,7 +31,7 @@ public record BackupPruning(BackupStore store, String source) {
     /// cut does not replace the complete one before it.
     ///
     /// @throws StoreException before anything is deleted, if the newest cut lacks an object; before any record is
-    ///     deleted, if a kept cut, checkpoint or page cannot be read
+    ///     deleted, if a kept cut, checkpoint, pin or page cannot be read
     public Result prune(long sinceMs, long nowMs) throws StoreException {
         String own = source + "/";
         ObjectStore objects = store.objects();
@@ -59,10 +61,17 @@ public record BackupPruning(BackupStore store, String source) {
 
         var pages = new VisitedPages();
         for (CutName running : store.names(BackupStore.RUNNING, own)) {
-            keep(checkpoint(running), pages, unused.keySet());
+            keep(unlessEnded(BackupStore.RUNNING + running.path()), pages, unused.keySet());
             unused.keySet().removeIf(key -> key.contains(running.run()));
             unfinished.removeIf(key -> key.contains(running.run()));
         }
+        objects.forEach(BackupStore.RESTORING + own, pin -> {
+            if (nowMs - pin.modifiedMs() > ABANDONED_RESTORE_MS) {
+                objects.delete(List.of(pin.key()));
+            } else {
+                keep(unlessEnded(pin.key()), pages, unused.keySet());
+            }
+        });
         for (CutName cut : cuts().reversed()) {
             keep(store.read(cut), pages, unused.keySet());
         }
@@ -103,10 +112,11 @@ public record BackupPruning(BackupStore store, String source) {
         }
     }
 
-    /// A run that has ended since the listing has its cut among those that are listed next.
-    private SavedCut checkpoint(CutName name) throws StoreException {
+    /// A run that has ended since the listing has its cut among those that are listed next, and a
+    /// restore needs nothing more.
+    private SavedCut unlessEnded(String key) throws StoreException {
         try {
-            return store.read(BackupStore.RUNNING, name);
+            return store.read(key);
         } catch (StoreException e) {
             if (e.kind() != Kind.NOT_FOUND) {
                 throw e;

@@ -26,12 +26,13 @@ import org.jspecify.annotations.Nullable;
 /// The layout of backups in a store. Every method blocks.
 ///
 /// `cuts/` has one object for each restorable cut, written after all that it refers to. `running/` has the checkpoint
-/// of
-/// each running or interrupted backup. `data/` has pieces and pages, which are never overwritten. Each cluster writes
-/// only below its own incarnation.
+/// of each running or interrupted backup. `data/` has pieces and pages, which are never overwritten. Each cluster
+/// writes
+/// these only below its own incarnation. `restoring/` has the [CutPin] of each running restore.
 public record BackupStore(ObjectStore objects) {
     public static final String CUTS = "cuts/";
     public static final String RUNNING = "running/";
+    public static final String RESTORING = "restoring/";
     public static final String DATA = "data/";
     public static final String PAGE_SUFFIX = ".page";
 
@@ -98,7 +99,11 @@ public record BackupStore(ObjectStore objects) {
     }
 
     public SavedCut read(String area, CutName name) throws StoreException {
-        return parse(CUT, area + name.path(), SavedCut.parser());
+        return read(area + name.path());
+    }
+
+    SavedCut read(String key) throws StoreException {
+        return parse(CUT, key, SavedCut.parser());
     }
 
     /// A cut for a restore into a cluster of that level, which may still be rolled back to a release of that level.
@@ -126,7 +131,11 @@ public record BackupStore(ObjectStore objects) {
 
     /// @param level of the cluster whose records the cut has
     public void write(String area, CutName name, SavedCut cut, MoldauVersion level) throws StoreException {
-        cutFormat(level).put(objects, area + name.path(), cut.toByteArray());
+        write(area + name.path(), cut, level);
+    }
+
+    void write(String key, SavedCut cut, MoldauVersion level) throws StoreException {
+        cutFormat(level).put(objects, key, cut.toByteArray());
     }
 
     private static ObjectFormat cutFormat(MoldauVersion level) {

@@ -3,6 +3,7 @@ package io.moldau.broker.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.common.MoldauVersion;
 import io.moldau.log.piece.Pieces;
 import io.moldau.log.store.ObjectStore;
 import io.moldau.log.store.SimulatedStore;
@@ -14,6 +15,7 @@ import io.moldau.metadata.message.SavedRange;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -118,6 +120,50 @@ class BackupPruningTest {
         });
         assertThatThrownBy(() -> new BackupVerification(racing, _ -> {}).verify(old))
                 .hasMessageContaining("was pruned");
+    }
+
+    @Test
+    void aRestoreKeepsItsCutUntilItEnds() throws Exception {
+        CutPin pin = pinOfAnOldCut();
+        SavedCut cut = pin.read();
+
+        assertThat(new BackupPruning(store, SOURCE).prune(9, 9)).isEqualTo(new BackupPruning.Result(1, 1, 0, 0));
+        assertThat(pin.read()).isEqualTo(cut);
+
+        pin.delete();
+        assertThat(new BackupPruning(store, SOURCE).prune(9, 9).objects()).isEqualTo(2);
+        assertThatThrownBy(pin::read).hasMessageContaining(BackupStore.CUTS);
+    }
+
+    @Test
+    void anAbandonedRestoreKeepsItsCutForAWeek() throws Exception {
+        pinOfAnOldCut();
+        long weekMs = Duration.ofDays(7).toMillis();
+
+        assertThat(new BackupPruning(store, SOURCE).prune(9, weekMs).objects()).isZero();
+        assertThat(new BackupPruning(store, SOURCE).prune(9, weekMs + 1).objects())
+                .isEqualTo(2);
+        assertThat(objects.keys()).noneMatch(key -> key.startsWith(BackupStore.RESTORING));
+    }
+
+    @Test
+    void aRestoreDoesNotBeginWithACutThatWasPrunedBeforeItsPin() throws Exception {
+        CutName old = cut(1, 0, page(0));
+        cut(2, 1, page(1));
+        SavedCut read = store.read(old);
+        new BackupPruning(store, SOURCE).prune(9, 9);
+
+        assertThatThrownBy(() -> new CutPin(store, old, "new").write(read, MoldauVersion.LATEST))
+                .hasMessageContaining("was just pruned");
+        assertThat(objects.keys()).noneMatch(key -> key.startsWith(BackupStore.RESTORING));
+    }
+
+    private CutPin pinOfAnOldCut() throws StoreException {
+        CutName old = cut(1, 0, page(0));
+        cut(2, 1, page(1));
+        var pin = new CutPin(store, old, "new");
+        pin.write(store.read(old), MoldauVersion.LATEST);
+        return pin;
     }
 
     private interface Watcher {

@@ -1,6 +1,8 @@
 package io.moldau.broker.component.backup;
 
 import io.moldau.broker.backup.BackupStore;
+import io.moldau.broker.backup.CutName;
+import io.moldau.broker.backup.CutPin;
 import io.moldau.broker.component.NodeContext;
 import io.moldau.broker.peer.BrokerLinks;
 import io.moldau.common.ApiException;
@@ -32,6 +34,10 @@ public record BackupContext(
         return configuredStore.orElseThrow(() -> new ApiException(
                 Errors.INVALID_CONFIG,
                 "Broker " + node.nodeId() + " has no moldau.backup.url. Set it on all brokers and restart them."));
+    }
+
+    CutPin pin(CutName name) {
+        return new CutPin(store(), name, node.image().cluster().incarnation().toString());
     }
 
     MemoryShare memory() {

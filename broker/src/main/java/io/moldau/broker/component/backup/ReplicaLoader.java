@@ -62,7 +62,7 @@ public final class ReplicaLoader {
 
     private void findReplicas() throws StoreException {
         MetadataImage image = context.node().image();
-        for (SavedChain chain : RestoreRun.read(context.store(), state).getChainsList()) {
+        for (SavedChain chain : RestoreRun.read(context, state).getChainsList()) {
             TopicImage topic = image.topics().topic(MetadataRecords.uuid(chain.getTopicId()));
             PartitionRegistration partition = topic == null ? null : topic.partition(chain.getPartition());
             if (topic == null || partition == null) {

@@ -27,12 +27,19 @@ public record RestoreRun(BackupContext context, RestoreRecord state) {
     /// Completes when the controller has the outcome, which may be a problem.
     public CompletableFuture<?> run() {
         return context.steps()
-                .repeat(() -> context.steps()
-                        .each(requests(), request -> context.advance(state, request))
-                        .thenApply(_ -> false))
+                .repeat(() -> context.steps().each(requests(), this::advance).thenApply(_ -> false))
                 .exceptionallyCompose(failure -> context.advance(
                                 state, AdvanceRestoreRequest.newBuilder().setProblem(Steps.describe(failure)))
                         .thenAccept(_ -> {}));
+    }
+
+    private CompletableFuture<?> advance(AdvanceRestoreRequest.Builder request) {
+        return context.advance(state, request).thenAccept(response -> {
+            if (state.getPhase() == RestoreRecord.Phase.LOADING
+                    && response.getRestore().getPhase() == RestoreRecord.Phase.OPEN) {
+                context.pin(nameOf(state)).delete();
+            }
+        });
     }
 
     private List<AdvanceRestoreRequest.Builder> requests() throws StoreException {
@@ -48,12 +55,13 @@ public record RestoreRun(BackupContext context, RestoreRecord state) {
                         Errors.UNKNOWN_TOPIC_OR_PARTITION, "The cut has no topic to exclude for " + unknown + ".");
             }
             requireAcceptedGaps(name, found);
+            context.pin(name).write(found, context.level());
             return List.of(AdvanceRestoreRequest.newBuilder()
                     .setCut(name.path())
                     .setCutMs(name.timeMs())
                     .setNextProducerId(found.getNextProducerId()));
         }
-        SavedCut cut = read(store, state);
+        SavedCut cut = read(context, state);
         // Rights come with the last request, so that they cannot stop the restore.
         boolean importing = state.getPhase() == RestoreRecord.Phase.IMPORTING;
         var requests = new ArrayList<>(List.of(AdvanceRestoreRequest.newBuilder()));
@@ -99,8 +107,8 @@ public record RestoreRun(BackupContext context, RestoreRecord state) {
     }
 
     /// The chosen cut, without the excluded topics.
-    static SavedCut read(BackupStore store, RestoreRecord state) throws StoreException {
-        return withoutExcluded(store.read(nameOf(state)), state);
+    static SavedCut read(BackupContext context, RestoreRecord state) throws StoreException {
+        return withoutExcluded(context.pin(nameOf(state)).read(), state);
     }
 
     private static SavedCut withoutExcluded(SavedCut cut, RestoreRecord state) {
