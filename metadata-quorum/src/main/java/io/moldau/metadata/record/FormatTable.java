@@ -2,6 +2,7 @@ package io.moldau.metadata.record;
 
 import static io.moldau.common.MoldauVersion.LEVEL_0;
 import static io.moldau.common.MoldauVersion.LEVEL_10;
+import static io.moldau.common.MoldauVersion.LEVEL_11;
 import static io.moldau.common.MoldauVersion.LEVEL_2;
 import static io.moldau.common.MoldauVersion.LEVEL_3;
 import static io.moldau.common.MoldauVersion.LEVEL_4;
@@ -332,7 +333,9 @@ final class FormatTable {
             // Level 10: what keeps moves from deleting the only copy of records
             row(LEVEL_10, "PartitionRecord", "unclean_epoch"),
             row(LEVEL_10, "PartitionChangeRecord", "unclean_epoch"),
-            row(LEVEL_10, "BrokerModeRecord", "lost_directory_until_ms"));
+            row(LEVEL_10, "BrokerModeRecord", "lost_directory_until_ms"),
+            // Level 11: the names by which transactions know an undeleted topic. Cuts have them at every level
+            row(LEVEL_11, "SavedTopic", "former_names"));
 
     private FormatTable() {}
 

@@ -60,7 +60,8 @@ class FormatLevelsTest {
             Map.entry(MoldauVersion.LEVEL_7, 18L),
             Map.entry(MoldauVersion.LEVEL_8, 4L),
             Map.entry(MoldauVersion.LEVEL_9, 16L),
-            Map.entry(MoldauVersion.LEVEL_10, 6L));
+            Map.entry(MoldauVersion.LEVEL_10, 6L),
+            Map.entry(MoldauVersion.LEVEL_11, 2L));
 
     @Test
     void everyMessageFieldAndEnumValueHasALevel() throws IOException {

@@ -37,7 +37,9 @@ public enum MoldauVersion {
     /// Retention and compaction wait for work queues, whose state has the position of its writer.
     LEVEL_9,
     /// The metadata records where a partition may have lost records, and which broker has lost a log directory.
-    LEVEL_10;
+    LEVEL_10,
+    /// A restore brings back the former names of undeleted topics.
+    LEVEL_11;
 
     /// The name of the feature.
     public static final String FEATURE = "moldau.version";
@@ -46,7 +48,7 @@ public enum MoldauVersion {
     public static final MoldauVersion OLDEST = LEVEL_0;
 
     /// The highest level that this release can read and write.
-    public static final MoldauVersion LATEST = LEVEL_10;
+    public static final MoldauVersion LATEST = LEVEL_11;
 
     /// Empty if this release does not know the level.
     public static Optional<MoldauVersion> of(int level) {

@@ -211,6 +211,12 @@ final class CutAttempt {
             }
             if (record.hasAccessControlEntry() || record.hasUserScramCredential() || record.hasClientQuota()) {
                 cut.addRecords(record);
+            } else if (record.hasFormerName()) {
+                Optional.ofNullable(image.topics()
+                                .topic(MetadataRecords.uuid(
+                                        record.getFormerName().getTopicId())))
+                        .map(live -> topics.get(live.name()))
+                        .ifPresent(it -> it.addFormerNames(record.getFormerName()));
             } else if (record.hasConfig() && !record.getConfig().getName().contains(".throttled.")) {
                 ConfigResource resource = ConfigResource.of(record.getConfig());
                 if (resource.type() == ConfigResource.Type.TOPIC) {

@@ -5,6 +5,7 @@ import io.moldau.broker.backup.CutGaps;
 import io.moldau.broker.backup.CutName;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.MoldauVersion;
 import io.moldau.log.store.StoreException;
 import io.moldau.metadata.message.AdvanceRestoreRequest;
 import io.moldau.metadata.message.SavedCut;
@@ -73,8 +74,12 @@ public record RestoreRun(BackupContext context, RestoreRecord state) {
             }
         }
         for (SavedTopic topic : importing ? cut.getTopicsList() : List.<SavedTopic>of()) {
-            size = add(requests, size, topic.getPartitions() + topic.getConfigsCount());
-            requests.getLast().addTopics(topic);
+            size = add(requests, size, topic.getPartitions() + topic.getConfigsCount() + topic.getFormerNamesCount());
+            requests.getLast()
+                    .addTopics(
+                            context.level().isAtLeast(MoldauVersion.LEVEL_11)
+                                    ? topic
+                                    : topic.toBuilder().clearFormerNames().build());
         }
         requests.getLast().setLast(true);
         return requests;

@@ -14,6 +14,7 @@ import io.moldau.metadata.partition.ReplicaPlacer;
 import io.moldau.metadata.partition.StripedReplicaPlacer;
 import io.moldau.metadata.record.AccessControlEntryRecord;
 import io.moldau.metadata.record.ConfigRecord;
+import io.moldau.metadata.record.FormerNameRecord;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.PartitionRecord;
@@ -105,6 +106,11 @@ final class RestoredMetadata {
                 .setTopicId(topic.getId())
                 .build()));
         addSettings(topic);
+        for (FormerNameRecord name : topic.getFormerNamesList()) {
+            records.add(MetadataRecord.newBuilder()
+                    .setFormerName(name.toBuilder().setTopicId(topic.getId()))
+                    .build());
+        }
         List<ReplicaPlacer.UsableBroker> brokers = brokers(image);
         int wanted = state.getWanted().getReplicas();
         int replicas = wanted > 0 ? wanted : Math.clamp(brokers.size(), 1, topic.getReplicas());

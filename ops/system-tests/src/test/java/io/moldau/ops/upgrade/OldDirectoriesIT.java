@@ -40,7 +40,8 @@ class OldDirectoriesIT {
             Map.entry("level-7", 7),
             Map.entry("level-8", 8),
             Map.entry("level-9", 9),
-            Map.entry("level-10", 10)));
+            Map.entry("level-10", 10),
+            Map.entry("level-11", 11)));
 
     @TempDir
     private Path folder;
