@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// Decides from brokers' reports that one of them hangs, before its session ends.
 ///
 /// A broker's witnesses are the in-sync followers of its partitions and the leaders that have it in their ISR. All
-/// of them must report it. A single witness may itself be the faulty one, and witnesses that miss all their peers
+/// of them must report it. A single witness may itself be the faulty one, and leaders that miss all their peers
 /// show a fault of the network, so then a heartbeat must be overdue as well.
 /// Each time that a broker is fenced this way, the next time takes twice the silence, which ends flapping.
 ///
@@ -49,13 +49,16 @@ public final class SilenceReports {
 
     private record Report(ReportSilenceRequest request, long nanos) {}
 
+    /// @param leads whether one of them follows this broker
+    private record Peers(Set<Integer> ids, boolean leads) {}
+
     private record Fencings(int count, long lastNanos) {}
 
     private final Map<Integer, Report> reports = new HashMap<>();
     private final Map<Integer, Fencings> fencings = new HashMap<>();
 
     /// Finding them scans all partitions, and reports repeat.
-    private final Map<Integer, Set<Integer>> peers = new HashMap<>();
+    private final Map<Integer, Peers> peers = new HashMap<>();
 
     private @Nullable TopicsImage peersOf;
 
@@ -72,7 +75,8 @@ public final class SilenceReports {
             if (broker == null || !broker.isActive()) {
                 continue;
             }
-            Set<Integer> witnesses = new TreeSet<>(peers(image.topics(), broker.id()));
+            Set<Integer> witnesses =
+                    new TreeSet<>(peers(image.topics(), broker.id()).ids());
             witnesses.removeIf(id -> !image.cluster().isActive(id));
             int count = fencings.getOrDefault(broker.id(), new Fencings(0, 0)).count();
             boolean overdue =
@@ -91,7 +95,8 @@ public final class SilenceReports {
         return hung;
     }
 
-    /// False if the witness misses several brokers and hears none of those that it replicates with.
+    /// False if the witness misses several brokers and hears none of those that it replicates with. One that only
+    /// follows has no other peers than the leaders, which may all be in one rack.
     private boolean isCredible(int witness, MetadataImage image) {
         Report report = reports.get(witness);
         if (report == null) {
@@ -101,9 +106,10 @@ public final class SilenceReports {
                 .map(SilentBroker::getBrokerId)
                 .filter(image.cluster()::isActive)
                 .collect(Collectors.toSet());
+        Peers own = peers(image.topics(), witness);
         return missed.size() == 1
-                || peers(image.topics(), witness).stream()
-                        .anyMatch(id -> image.cluster().isActive(id) && !missed.contains(id));
+                || !own.leads()
+                || own.ids().stream().anyMatch(id -> image.cluster().isActive(id) && !missed.contains(id));
     }
 
     private static boolean names(@Nullable Report report, BrokerRegistration broker, int doublings) {
@@ -116,24 +122,26 @@ public final class SilenceReports {
     }
 
     @SuppressWarnings("ReferenceEquality") // An unchanged image is the same object, and equals is slow.
-    private Set<Integer> peers(TopicsImage topics, int brokerId) {
+    private Peers peers(TopicsImage topics, int brokerId) {
         if (peersOf != topics) {
             peersOf = topics;
             peers.clear();
         }
         return peers.computeIfAbsent(brokerId, _ -> {
             Set<Integer> found = new TreeSet<>();
+            boolean leads = false;
             for (TopicImage topic : topics.topics()) {
                 for (PartitionRegistration partition : topic.partitions().values()) {
                     if (partition.leader() == brokerId) {
                         found.addAll(partition.isr());
+                        leads |= partition.isr().size() > 1;
                     } else if (partition.hasLeader() && partition.isr().contains(brokerId)) {
                         found.add(partition.leader());
                     }
                 }
             }
             found.remove(brokerId);
-            return found;
+            return new Peers(found, leads);
         });
     }
 

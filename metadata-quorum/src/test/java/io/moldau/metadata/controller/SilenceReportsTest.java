@@ -89,6 +89,7 @@ class SilenceReportsTest {
     @Test
     void aWitnessThatMissesAllItsPeersAlsoNeedsAnOverdueHeartbeat() {
         partition(0, 0, 1, 2);
+        partition(1, 1, 3);
         missesBroker3 = true;
         report(1, 2_000);
         missesBroker3 = false;
@@ -102,6 +103,15 @@ class SilenceReportsTest {
     void witnessesThatMissAWholeRackCountWhileTheyHearEachOther() {
         partition(0, 0, 1, 2);
         partition(1, 1, 2, 3);
+        missesBroker3 = true;
+
+        assertThat(List.of(report(1, 2_000), report(2, 2_000))).containsExactly(false, true);
+    }
+
+    @Test
+    void followersCountIfAllTheirLeadersAreInOneRack() {
+        partition(0, 0, 1, 2);
+        partition(1, 3, 1, 2);
         missesBroker3 = true;
 
         assertThat(List.of(report(1, 2_000), report(2, 2_000))).containsExactly(false, true);
