@@ -30,6 +30,7 @@ public final class SimulatedStore implements ObjectStore {
     private BiConsumer<String, ObjectContent> putWatcher = (_, _) -> {};
     private boolean down;
     private boolean refusesReplacements;
+    private boolean refusesDeletions;
     private double failureRate;
     private long bytesPut;
 
@@ -48,6 +49,10 @@ public final class SimulatedStore implements ObjectStore {
     /// As a bucket whose objects are immutable.
     public synchronized void refuseReplacements() {
         refusesReplacements = true;
+    }
+
+    public synchronized void setRefusesDeletions(boolean refuses) {
+        refusesDeletions = refuses;
     }
 
     /// The share of requests that fail. A third of the failed writes take effect later, and a third of the failed puts
@@ -151,6 +156,9 @@ public final class SimulatedStore implements ObjectStore {
 
     @Override
     public synchronized void delete(List<String> keys) throws StoreException {
+        if (refusesDeletions) {
+            throw new StoreException(StoreException.Kind.DENIED, location + " refuses deletions.");
+        }
         List<String> copy = List.copyOf(keys);
         for (String key : copy) {
             ObjectKeys.check(key);

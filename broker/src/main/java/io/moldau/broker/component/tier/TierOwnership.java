@@ -23,6 +23,9 @@ final class TierOwnership {
     /// Another broker of this cluster can be a term ahead, but not for so long while the controllers are reachable.
     private static final long LAG_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    /// Positions pile up while the store refuses deletions, and every check lists them all.
+    private static final long UNDELETABLE_INTERVAL_NANOS = TimeUnit.HOURS.toNanos(1);
+
     private record Unknown(MetadataPosition position, long sinceNanos) {
         boolean isForeign(MetadataImage image, long nowNanos) {
             // A copy has an activation of its own, so only a broker of this cluster is ahead in the same one.
@@ -46,6 +49,8 @@ final class TierOwnership {
     private Map<String, Unknown> unknown = Map.of();
 
     private MetadataPosition announced = MetadataPosition.NONE;
+    private long announcedNanos;
+    private boolean deletionFailed;
     private boolean checked;
 
     /// @param seen the last batch that this node has acted on. An image's own position need not be a batch
@@ -72,7 +77,10 @@ final class TierOwnership {
     /// Writes this node's position if it has changed. Also beside a copy, which has to notice the original.
     void announce() throws StoreException {
         MetadataPosition own = seen.get();
-        if (!own.isNone() && !own.equals(announced)) {
+        boolean waits = deletionFailed
+                && own.activationId().equals(announced.activationId())
+                && time.nanoseconds() - announcedNanos < UNDELETABLE_INTERVAL_NANOS;
+        if (!own.isNone() && !own.equals(announced) && !waits) {
             String key = TierNames.position(image.get().tiers().storeId(), own);
             try {
                 objects.put(key, new byte[0]);
@@ -83,6 +91,7 @@ final class TierOwnership {
                 }
             }
             announced = own;
+            announcedNanos = time.nanoseconds();
         }
     }
 
@@ -98,12 +107,14 @@ final class TierOwnership {
             if (!(TierNames.positionOf(entry.key()) instanceof MetadataPosition position)) {
                 return;
             }
-            newest.accumulate(position.offset());
             if (position.relationOf(image.get()) != Relation.CONTAINS) {
                 if (found.size() < ObjectStore.MAX_KEYS) {
                     found.put(entry.key(), unknown.getOrDefault(entry.key(), new Unknown(position, now)));
                 }
-            } else if (position.offset() < own.offset() && superseded.size() < 10 * ObjectStore.MAX_KEYS) {
+                return;
+            }
+            newest.accumulate(position.offset());
+            if (position.offset() < own.offset() && superseded.size() < 10 * ObjectStore.MAX_KEYS) {
                 superseded.add(entry.key());
             }
         });
@@ -111,13 +122,17 @@ final class TierOwnership {
         checked = true;
         report(now);
         if (newest.get() < announced.offset()) {
-            // An operator has deleted the positions, as the hazard advises.
+            // A copy has superseded it, or an operator has followed the hazard.
             announced = MetadataPosition.NONE;
         }
         announce();
+        // Never the last one, which a later copy has to find.
+        superseded.remove(TierNames.position(image.get().tiers().storeId(), announced));
         if (!superseded.isEmpty()) {
+            deletionFailed = true;
             objects.delete(superseded);
         }
+        deletionFailed = false;
     }
 
     private void report(long nowNanos) {

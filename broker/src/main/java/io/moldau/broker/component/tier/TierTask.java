@@ -165,8 +165,11 @@ public final class TierTask implements Task {
     private void checkOwnership() throws StoreException {
         long now = node.time().nanoseconds();
         if (now - checkedNanos >= intervalNanos) {
-            checkedNanos = now;
-            ownership.check();
+            try {
+                ownership.check();
+            } finally {
+                checkedNanos = node.time().nanoseconds();
+            }
         }
     }
 

@@ -102,6 +102,26 @@ class TierOwnershipTest {
     }
 
     @Test
+    void positionsDoNotPileUpWhileTheStoreRefusesDeletions() throws StoreException {
+        Broker broker = new Broker();
+        broker.ownership.check();
+        store.setRefusesDeletions(true);
+
+        for (int minute = 0; minute < 90; minute++) {
+            broker.advance().ownership.announce();
+            assertThatThrownBy(broker.ownership::check).isInstanceOf(StoreException.class);
+            time.advanceMillis(60_000);
+        }
+        assertThat(store.keys()).hasSize(3);
+
+        store.setRefusesDeletions(false);
+        broker.ownership.check();
+        assertThat(store.keys()).hasSize(1);
+        broker.ownership.check();
+        assertThat(store.keys()).map(TierNames::positionOf).containsExactly(MetadataPosition.of(broker.image));
+    }
+
+    @Test
     void aStoreMayRefuseToReplaceAPosition() throws StoreException {
         new Broker().ownership.announce();
         store.refuseReplacements();
