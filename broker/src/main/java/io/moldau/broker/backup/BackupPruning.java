@@ -69,7 +69,7 @@ public record BackupPruning(BackupStore store, String source) {
             if (nowMs - pin.modifiedMs() > ABANDONED_RESTORE_MS) {
                 objects.delete(List.of(pin.key()));
             } else {
-                keep(unlessEnded(pin.key()), pages, unused.keySet());
+                keepPinned(pin.key(), pages, unused.keySet());
             }
         });
         for (CutName cut : cuts().reversed()) {
@@ -122,6 +122,17 @@ public record BackupPruning(BackupStore store, String source) {
                 throw e;
             }
             return SavedCut.getDefaultInstance();
+        }
+    }
+
+    private void keepPinned(String pin, VisitedPages pages, Set<String> unused) throws StoreException {
+        try {
+            keep(unlessEnded(pin), pages, unused);
+        } catch (StoreException e) {
+            throw new StoreException(
+                    e.kind(),
+                    e.getMessage() + " A restore has pinned it. If that restore was abandoned, delete '" + pin + "'.",
+                    e);
         }
     }
 

@@ -158,6 +158,17 @@ class BackupPruningTest {
         assertThat(objects.keys()).noneMatch(key -> key.startsWith(BackupStore.RESTORING));
     }
 
+    @Test
+    void aPinThatCannotBeFollowedIsNamed() throws Exception {
+        var lost = SavedRange.newBuilder().setName("lost.page").setEndOffset(1);
+        CutName old = cut(1, 0, page(1).toBuilder().setOlder(lost).build());
+        cut(2, 2, page(2));
+        new CutPin(store, old, "new").write(store.read(old), MoldauVersion.LATEST);
+
+        assertThatThrownBy(() -> new BackupPruning(store, SOURCE).prune(9, 9))
+                .hasMessageContainingAll("lost.page", "delete '" + BackupStore.RESTORING + old.path() + "-new'");
+    }
+
     private CutPin pinOfAnOldCut() throws StoreException {
         CutName old = cut(1, 0, page(0));
         cut(2, 1, page(1));
