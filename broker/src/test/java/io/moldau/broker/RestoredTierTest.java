@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.broker.lifecycle.PositionFile;
 import io.moldau.log.dir.RunMarks;
 import io.moldau.log.storage.NioLogStorage;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.TierPointer;
 import io.moldau.testing.Await;
+import io.moldau.testing.LiveFiles;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
 import java.nio.file.Files;
@@ -14,16 +17,23 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -49,37 +59,103 @@ class RestoredTierTest {
         "it has no records, other, 1"
     })
     void theTierIsRebuiltFromTheStore(String pointer, String firstTopic, int deleteDelayMs) throws Exception {
-        try (var _ = cluster = cluster(deleteDelayMs)) {
-            cluster.start();
-            try (Admin admin = admin()) {
-                admin.createTopics(List.of(tiered("orders"), tiered("other")))
-                        .all()
-                        .get();
-            }
-            writeToTier(new TopicPartition(firstTopic, 0));
-            written = firstTopic.equals("orders") ? written : 0;
-            stop();
-            AcceptedMetadataTest.copy(data.resolve("node-9"), data.resolve("backup"));
-            List<Path> known = manifests();
-            cluster.start();
-            writeToTier(ORDERS);
-            if (firstTopic.equals("orders") && deleteDelayMs == 1) {
-                Await.until(
-                        "the old manifest is deleted",
-                        WAIT,
-                        () -> known.stream().noneMatch(Files::exists));
-            }
-            stop();
-
-            Files.move(data.resolve("node-9"), data.resolve("lost"));
-            Files.move(data.resolve("backup"), data.resolve("node-9"));
-            RunMarks.invalidate(new NioLogStorage(), data.resolve("node-1"));
-            Files.delete(data.resolve("node-1").resolve(PositionFile.NAME));
-            cluster.start();
-            writeToTier(ORDERS);
-
-            assertThat(keys()).isEqualTo(IntStream.range(0, written).boxed().toList());
+        List<Path> known = writeAroundACopy(firstTopic, deleteDelayMs);
+        if (firstTopic.equals("orders") && deleteDelayMs == 1) {
+            awaitDeletion(known);
         }
+
+        restore();
+        writeToTier(ORDERS);
+
+        assertThat(keys()).isEqualTo(keysFrom(0));
+    }
+
+    @Test
+    void aTierWhoseRecordsWereAllDeletedContinuesAtTheLocalLog() throws Exception {
+        writeAroundACopy("orders", 1);
+        List<Path> pieces = objects(".log");
+        try (Admin admin = admin()) {
+            admin.deleteRecords(Map.of(ORDERS, RecordsToDelete.beforeOffset(8)))
+                    .all()
+                    .get();
+        }
+        awaitDeletion(pieces);
+
+        restore();
+        writeToTier(ORDERS);
+
+        assertThat(keys()).isEqualTo(keysFrom(8));
+    }
+
+    @Test
+    void whatIsDeletedAfterARestoreStaysDeleted() throws Exception {
+        writeAroundACopy("other", 600_000);
+        writeToTier(ORDERS);
+        restore();
+        Await.until("the tier is rebuilt", WAIT, () -> pointer().hasRecords());
+
+        alter(Map.of("remote.storage.enable", "false", "remote.log.delete.on.disable", "true"));
+        Await.until("the tier is empty", WAIT, () -> !pointer().hasRecords());
+        alter(Map.of("remote.storage.enable", "true"));
+        writeToTier(ORDERS);
+
+        assertThat(keys()).isEqualTo(keysFrom(8));
+    }
+
+    /// @return the manifests at the time of the copy
+    private List<Path> writeAroundACopy(String firstTopic, int deleteDelayMs) throws Exception {
+        cluster = cluster(deleteDelayMs).start();
+        try (Admin admin = admin()) {
+            admin.createTopics(List.of(tiered("orders"), tiered("other"))).all().get();
+        }
+        writeToTier(new TopicPartition(firstTopic, 0));
+        written = firstTopic.equals("orders") ? written : 0;
+        stop();
+        AcceptedMetadataTest.copy(data.resolve("node-9"), data.resolve("backup"));
+        List<Path> known = objects(".manifest");
+        cluster.start();
+        writeToTier(ORDERS);
+        return known;
+    }
+
+    private void restore() throws Exception {
+        stop();
+        Files.move(data.resolve("node-9"), data.resolve("lost"));
+        Files.move(data.resolve("backup"), data.resolve("node-9"));
+        RunMarks.invalidate(new NioLogStorage(), data.resolve("node-1"));
+        Files.delete(data.resolve("node-1").resolve(PositionFile.NAME));
+        cluster.start();
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    private static void awaitDeletion(List<Path> objects) {
+        Await.until("the old objects are deleted", WAIT, () -> objects.stream().noneMatch(Files::exists));
+    }
+
+    private TierPointer pointer() {
+        MetadataImage image = cluster.node(1).metadata().image();
+        return image.tiers()
+                .pointers(Objects.requireNonNull(image.topics().topic("orders")).id())
+                .getOrDefault(0, TierPointer.NONE);
+    }
+
+    private void alter(Map<String, String> settings) throws Exception {
+        List<AlterConfigOp> changes = settings.entrySet().stream()
+                .map(it -> new AlterConfigOp(new ConfigEntry(it.getKey(), it.getValue()), AlterConfigOp.OpType.SET))
+                .toList();
+        try (Admin admin = admin()) {
+            admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, "orders"), changes))
+                    .all()
+                    .get();
+        }
+    }
+
+    private List<Integer> keysFrom(int first) {
+        return IntStream.range(first, written).boxed().toList();
     }
 
     private TestCluster cluster(int deleteDelayMs) throws Exception {
@@ -112,9 +188,9 @@ class RestoredTierTest {
         return Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
     }
 
-    private List<Path> manifests() throws Exception {
-        try (var files = Files.walk(data.resolve("store"))) {
-            return files.filter(it -> it.toString().endsWith(".manifest")).toList();
+    private List<Path> objects(String suffix) throws Exception {
+        try (var files = LiveFiles.walk(data.resolve("store"))) {
+            return files.filter(it -> it.toString().endsWith(suffix)).toList();
         }
     }
 

@@ -170,9 +170,12 @@ final class TierLeader {
         if (!settings.enabled() || (!tier.hasRecords() && localStart() <= tier.startOffset())) {
             return false;
         }
-        // Below an empty tier, this history's own manifests are of failed commits, and their records were deleted.
-        Predicate<String> eligible = name -> tier.hasRecords()
-                || !TierNames.isOfThisHistory(name, image.cluster().incarnation(), leaderEpoch);
+        // An empty tier is no sign of older metadata. It may have been emptied since, and the later manifests may be
+        // of a failed commit or of a drill.
+        if (!tier.hasRecords() && !tier.manifest().isEmpty() && !predatesRestore(tier.manifest(), image)) {
+            return false;
+        }
+        Predicate<String> eligible = name -> tier.hasRecords() || predatesRestore(name, image);
         TierRebuild.Found found;
         try {
             found = new TierRebuild(tiers.objects(), tiers.prefix(partition), tier, readable)
@@ -212,6 +215,18 @@ final class TierLeader {
         return true;
     }
 
+    private boolean predatesRestore(String name, MetadataImage image) {
+        return TierNames.predatesRestore(
+                name, image.cluster().incarnation(), image.history().recovery().predecessors(), leaderEpoch);
+    }
+
+    /// Whether all that a restored pointer has below the local log was deleted before the restore.
+    private boolean isOutlived(TierPointer tier, MetadataImage image) throws StoreException {
+        return predatesRestore(tier.manifest(), image)
+                && new TierRebuild(tiers.objects(), tiers.prefix(partition), tier, List.of())
+                        .allStartFrom(localStart(), name -> predatesRestore(name, image));
+    }
+
     private static boolean isLoss(StoreException failure) {
         return failure.kind() == StoreException.Kind.NOT_FOUND || failure.kind() == StoreException.Kind.CORRUPT;
     }
@@ -227,7 +242,7 @@ final class TierLeader {
         if (rebuild(settings, tier, List.of(), image)) {
             return true;
         }
-        if (tier.hasRecords() && !settings.deleting()) {
+        if (tier.hasRecords() && !settings.deleting() && !isOutlived(tier, image)) {
             throw new StoreException(
                     failure.kind(),
                     failure.getMessage() + " Restore that object, or give up the offsets below " + tier.endOffset()

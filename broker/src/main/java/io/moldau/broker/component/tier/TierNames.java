@@ -4,6 +4,7 @@ import io.moldau.common.Uuid;
 import io.moldau.metadata.image.MetadataPosition;
 import io.moldau.metadata.partition.EpochGenerations;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -66,19 +67,26 @@ public final class TierNames {
     /// a recovery or a restore of the metadata never qualify: a manifest that this metadata lacks may need them.
     static boolean isAbandoned(String name, Uuid incarnation, int leaderEpoch, long generation) {
         Matcher parts = OBJECT.matcher(name);
-        if (!parts.matches() || !isOfThisHistory(name, incarnation, leaderEpoch)) {
+        if (!parts.matches() || !parts.group(1).equals(tag(incarnation))) {
             return false;
         }
         int epoch = Integer.parseInt(parts.group(2));
-        return epoch < leaderEpoch || (epoch == leaderEpoch && Long.parseLong(parts.group(3)) <= generation);
+        return !EpochGenerations.differ(epoch, leaderEpoch)
+                && (epoch < leaderEpoch || (epoch == leaderEpoch && Long.parseLong(parts.group(3)) <= generation));
     }
 
-    /// Whether the object was written since the last recovery or restore of the metadata.
-    static boolean isOfThisHistory(String name, Uuid incarnation, int leaderEpoch) {
+    /// Whether the object is from before a recovery or a restore of this cluster's metadata. Those of a drill that did
+    /// either have a later epoch or an unknown incarnation.
+    static boolean predatesRestore(String name, Uuid incarnation, List<Uuid> predecessors, int leaderEpoch) {
         Matcher parts = OBJECT.matcher(name);
-        return parts.matches()
-                && parts.group(1).equals(tag(incarnation))
-                && !EpochGenerations.differ(Integer.parseInt(parts.group(2)), leaderEpoch);
+        if (!parts.matches()) {
+            return false;
+        }
+        int epoch = Integer.parseInt(parts.group(2));
+        return epoch < leaderEpoch
+                && (parts.group(1).equals(tag(incarnation))
+                        ? EpochGenerations.differ(epoch, leaderEpoch)
+                        : predecessors.stream().anyMatch(it -> parts.group(1).equals(tag(it))));
     }
 
     static boolean isManifestAfter(String name, long generation) {

@@ -40,13 +40,9 @@ record TierRebuild(ObjectStore objects, String prefix, TierPointer known, List<P
     /// @throws StoreException of kind CORRUPT if the manifests contradict each other or the pointer
     @Nullable
     Found find(long localStart, Predicate<String> eligible) throws StoreException {
-        var names = new TreeSet<String>();
-        objects.forEach(prefix, entry -> names.add(entry.key().substring(prefix.length())));
-        List<String> manifests = names.stream()
-                .filter(name -> TierNames.isManifestAfter(name, known.generation()) && eligible.test(name))
-                .toList();
+        Set<String> names = names();
         long end = known.hasRecords() ? Math.max(known.endOffset(), localStart) : localStart;
-        List<Piece> later = presentTail(agreed(manifests, end), names);
+        List<Piece> later = presentTail(agreed(laterManifests(names, eligible), end), names);
         if (later.isEmpty()) {
             return null;
         }
@@ -62,6 +58,30 @@ record TierRebuild(ObjectStore objects, String prefix, TierPointer known, List<P
         }
         later.stream().filter(it -> it.endOffset() > known.endOffset()).forEach(pieces::add);
         return start > known.endOffset() ? null : new Found(pieces, known.startOffset(), lastEpoch(later.getLast()));
+    }
+
+    /// Whether there are later manifests, and none lists a record below that offset.
+    boolean allStartFrom(long offset, Predicate<String> eligible) throws StoreException {
+        List<String> manifests = laterManifests(names(), eligible);
+        for (String name : manifests) {
+            List<Piece> pieces = TierManifest.read(objects, prefix + name).pieces();
+            if (!pieces.isEmpty() && startOf(pieces) < offset) {
+                return false;
+            }
+        }
+        return !manifests.isEmpty();
+    }
+
+    private Set<String> names() throws StoreException {
+        var names = new TreeSet<String>();
+        objects.forEach(prefix, entry -> names.add(entry.key().substring(prefix.length())));
+        return names;
+    }
+
+    private List<String> laterManifests(Set<String> names, Predicate<String> eligible) {
+        return names.stream()
+                .filter(name -> TierNames.isManifestAfter(name, known.generation()) && eligible.test(name))
+                .toList();
     }
 
     /// The longest list of pieces up to the one that reaches `end`. Retention only removes pieces from the start.

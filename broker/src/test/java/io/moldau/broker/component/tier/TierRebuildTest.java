@@ -19,6 +19,8 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Each piece has ten offsets. The pointer knows two pieces, and two more were uploaded after it.
 @SuppressWarnings("NullAway.Init")
@@ -81,6 +83,18 @@ class TierRebuildTest {
     }
 
     @Test
+    void onlyLaterManifestsShowThatNothingIsLeftBelowTheLocalLog() throws Exception {
+        var rebuild = new TierRebuild(objects, PREFIX, KNOWN, List.of());
+        assertThat(rebuild.allStartFrom(30, _ -> true)).isFalse();
+
+        manifest(5, all.subList(3, 4));
+        assertThat(rebuild.allStartFrom(30, _ -> true)).isTrue();
+
+        manifest(4, all.subList(2, 4));
+        assertThat(rebuild.allStartFrom(30, _ -> true)).isFalse();
+    }
+
+    @Test
     void manifestsOfTwoHistoriesAreNamed() throws Exception {
         String own = manifest(4, all);
         String copy = manifest(4, List.of(all.get(0), all.get(1), all.get(2), piece(30, 2)));
@@ -94,6 +108,21 @@ class TierRebuildTest {
         manifest(4, List.of(all.get(0), piece(10, 7), piece(20, 7)));
 
         assertThatThrownBy(() -> find(KNOWN, List.of(), 30)).hasMessageContaining("another history");
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "before a restore, 1, 3, 65536, true",
+        "before a recovery, 2, 3, 2000, true",
+        "a failed commit or a snapshot, 1, 3, 4, false",
+        "a drill of a restore, 1, 65536, 4, false",
+        "a drill of a recovery, 3, 3, 4, false"
+    })
+    void anEmptyTierTakesOnlyItsOwnPast(String writer, long incarnation, int epoch, int leaderEpoch, boolean taken) {
+        String name = TierNames.fresh(new Uuid(0, incarnation), epoch, 1, random) + TierNames.MANIFEST;
+
+        assertThat(TierNames.predatesRestore(name, new Uuid(0, 1), List.of(new Uuid(0, 2)), leaderEpoch))
+                .isEqualTo(taken);
     }
 
     private @Nullable Found find(TierPointer known, List<Piece> readable, long localStart) throws StoreException {
