@@ -96,11 +96,12 @@ record TierRebuild(ObjectStore objects, String prefix, TierPointer known, List<P
             }
             List<Piece> pieces = manifest.pieces().subList(0, last + 1);
             int common = Math.min(longest.size(), pieces.size());
-            if (!tail(longest, common).equals(tail(pieces, common))) {
+            if (!haveSameRecords(tail(longest, common), tail(pieces, common))) {
                 throw new StoreException(
                         StoreException.Kind.CORRUPT,
                         "The manifests " + source + " and " + name + " in '" + prefix + "' list different pieces"
-                                + " for the same offsets. Move the one that is not this cluster's out of the store.");
+                                + " for the same offsets. Move one of them out of the store: that of a copy of the"
+                                + " cluster, or else the older one.");
             }
             if (pieces.size() > longest.size()) {
                 longest = pieces;
@@ -108,6 +109,20 @@ record TierRebuild(ObjectStore objects, String prefix, TierPointer known, List<P
             }
         }
         return longest;
+    }
+
+    /// After an earlier restore, the leader has uploaded its local segments again under new names.
+    private boolean haveSameRecords(List<Piece> some, List<Piece> others) throws StoreException {
+        for (int i = 0; i < some.size(); i++) {
+            if (!some.get(i).equals(others.get(i)) && !chunks(some.get(i)).equals(chunks(others.get(i)))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private List<PieceIndex.Chunk> chunks(Piece piece) throws StoreException {
+        return Pieces.index(objects, prefix + piece.name()).chunks();
     }
 
     private long startOf(List<Piece> pieces) throws StoreException {
@@ -140,7 +155,7 @@ record TierRebuild(ObjectStore objects, String prefix, TierPointer known, List<P
 
     private int lastEpoch(Piece piece) throws StoreException {
         String name = prefix + piece.name();
-        List<PieceIndex.Chunk> chunks = Pieces.index(objects, name).chunks();
+        List<PieceIndex.Chunk> chunks = chunks(piece);
         if (chunks.isEmpty()) {
             throw StoreException.corrupt(objects, Pieces.indexKey(name), "it has no batch with a leader epoch");
         }

@@ -97,10 +97,18 @@ class TierRebuildTest {
     @Test
     void manifestsOfTwoHistoriesAreNamed() throws Exception {
         String own = manifest(4, all);
-        String copy = manifest(4, List.of(all.get(0), all.get(1), all.get(2), piece(30, 2)));
+        String copy = manifest(4, List.of(all.get(0), all.get(1), all.get(2), piece(30, 3)));
 
         assertThatThrownBy(() -> find(KNOWN, List.of(), 40)).hasMessageContainingAll(own, copy);
         assertThat(find(KNOWN, List.of(), 30)).isEqualTo(new Found(all.subList(0, 3), 0, 1));
+    }
+
+    @Test
+    void aSecondUploadOfTheSameRecordsIsNoContradiction() throws Exception {
+        manifest(4, all);
+        manifest(5, List.of(all.get(0), all.get(1), all.get(2), piece(30, 2)));
+
+        assertThat(find(KNOWN, List.of(), 40)).isEqualTo(new Found(all, 0, 2));
     }
 
     @Test
