@@ -335,7 +335,11 @@ final class BrokerLiveness {
                 long now = time.nanoseconds();
                 int reportedIn = queue.epoch();
                 for (SilenceReports.Hung hung : silences.add(
-                        image, request, id -> TimeUnit.NANOSECONDS.toMillis(heartbeats.ageNanos(id, now)), now)) {
+                        image,
+                        request,
+                        id -> TimeUnit.NANOSECONDS.toMillis(heartbeats.ageNanos(id, now)),
+                        id -> fenceBroker.needsFollowers(image, id),
+                        now)) {
                     queue.signal(() -> fenceHung(hung, reportedIn));
                 }
             }

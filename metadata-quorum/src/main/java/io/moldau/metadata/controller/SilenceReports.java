@@ -15,6 +15,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 import java.util.function.IntToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +67,13 @@ public final class SilenceReports {
     /// Returns the brokers to fence now.
     ///
     /// @param heartbeatAgeMs the time since a broker's last heartbeat
-    List<Hung> add(MetadataImage image, ReportSilenceRequest request, IntToLongFunction heartbeatAgeMs, long nowNanos) {
+    /// @param needsFollowers whether a broker's partitions take no writes without its followers
+    List<Hung> add(
+            MetadataImage image,
+            ReportSilenceRequest request,
+            IntToLongFunction heartbeatAgeMs,
+            IntPredicate needsFollowers,
+            long nowNanos) {
         reports.values().removeIf(report -> nowNanos - report.nanos() > FRESH_NANOS);
         fencings.values().removeIf(earlier -> nowNanos - earlier.lastNanos() > REMEMBERED_NANOS);
         reports.put(request.getBrokerId(), new Report(request, nowNanos));
@@ -83,7 +91,9 @@ public final class SilenceReports {
                     heartbeatAgeMs.applyAsLong(broker.id()) > request.getHeartbeatIntervalMs() + HEARTBEAT_GRACE_MS;
             boolean enough = overdue
                     ? !witnesses.isEmpty()
-                    : witnesses.size() > 1 && witnesses.stream().allMatch(id -> isCredible(id, image));
+                    : witnesses.size() > 1
+                            && witnesses.stream()
+                                    .allMatch(id -> isCredible(id, image, () -> needsFollowers.test(broker.id())));
             if (enough && witnesses.stream().allMatch(id -> names(reports.get(id), broker, count))) {
                 hung.add(new Hung(broker.id(), broker.epoch(), witnesses));
                 fencings.put(broker.id(), new Fencings(Math.min(count + 1, MAX_DOUBLINGS), nowNanos));
@@ -96,8 +106,9 @@ public final class SilenceReports {
     }
 
     /// False if the witness misses several brokers and hears none of those that it replicates with. One that only
-    /// follows has no other peers than the leaders, which may all be in one rack.
-    private boolean isCredible(int witness, MetadataImage image) {
+    /// follows has no other peers than the leaders, which may all be in one rack. It may as well be the one that is
+    /// cut off, so it counts only against a leader that cannot serve without followers.
+    private boolean isCredible(int witness, MetadataImage image, BooleanSupplier harmless) {
         Report report = reports.get(witness);
         if (report == null) {
             return false;
@@ -108,8 +119,8 @@ public final class SilenceReports {
                 .collect(Collectors.toSet());
         Peers own = peers(image.topics(), witness);
         return missed.size() == 1
-                || !own.leads()
-                || own.ids().stream().anyMatch(id -> image.cluster().isActive(id) && !missed.contains(id));
+                || own.ids().stream().anyMatch(id -> image.cluster().isActive(id) && !missed.contains(id))
+                || (!own.leads() && harmless.getAsBoolean());
     }
 
     private static boolean names(@Nullable Report report, BrokerRegistration broker, int doublings) {

@@ -3,8 +3,11 @@ package io.moldau.metadata.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.common.Uuid;
+import io.moldau.metadata.controller.op.FenceBroker;
+import io.moldau.metadata.image.ConfigResource;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.message.ReportSilenceRequest;
+import io.moldau.metadata.record.ConfigRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.PartitionRecord;
 import io.moldau.metadata.record.TopicRecord;
@@ -52,7 +55,12 @@ class SilenceReportsTest {
         if (missesBroker3) {
             request.addSilentBuilder().setBrokerId(3).setBrokerEpoch(103).setSilentMs(1_000);
         }
-        return !reports.add(image, request.build(), _ -> heartbeatAgeMs, TimeUnit.MILLISECONDS.toNanos(nowMs))
+        return !reports.add(
+                        image,
+                        request.build(),
+                        _ -> heartbeatAgeMs,
+                        id -> new FenceBroker(ControllerSettings.DEFAULTS).needsFollowers(image, id),
+                        TimeUnit.MILLISECONDS.toNanos(nowMs))
                 .isEmpty();
     }
 
@@ -109,11 +117,21 @@ class SilenceReportsTest {
     }
 
     @Test
-    void followersCountIfAllTheirLeadersAreInOneRack() {
+    void followersOfOneRackCountOnlyIfItsLeadersCannotServeWithoutThem() {
         partition(0, 0, 1, 2);
         partition(1, 3, 1, 2);
         missesBroker3 = true;
+        assertThat(List.of(report(1, 2_000), report(2, 2_000))).containsOnly(false);
 
+        reports.clear();
+        image = TestImages.apply(
+                image,
+                List.of(MetadataRecords.of(ConfigRecord.newBuilder()
+                        .setResourceType(ConfigResource.Type.TOPIC.code())
+                        .setResourceName("t")
+                        .setName("min.insync.replicas")
+                        .setValue("2")
+                        .build())));
         assertThat(List.of(report(1, 2_000), report(2, 2_000))).containsExactly(false, true);
     }
 

@@ -4,6 +4,7 @@ import io.moldau.metadata.controller.ControllerResult;
 import io.moldau.metadata.controller.ControllerSettings;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.partition.PartitionRules;
 import io.moldau.metadata.record.BrokerRegistrationChangeRecord;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
@@ -30,6 +31,17 @@ public final class FenceBroker {
         return result.response().isEmpty()
                 ? ControllerResult.answer(false)
                 : ControllerResult.of(result.records(), true);
+    }
+
+    /// Whether no partition that the broker leads takes `acks=all` writes without a follower.
+    public boolean needsFollowers(MetadataImage image, int brokerId) {
+        var rules = new TopicRules(image, settings);
+        return image.topics().topics().stream().allMatch(topic -> {
+            PartitionRules topicRules = rules.of(topic.name());
+            return topic.partitions().values().stream()
+                    .allMatch(it -> it.leader() != brokerId
+                            || topicRules.minIsr(it.replicas().size()) > 1);
+        });
     }
 
     /// Fences several in one change of each partition, and responds with those that were fenced by this.
