@@ -181,7 +181,8 @@ final class TierLeader {
             found = new TierRebuild(tiers.objects(), tiers.prefix(partition), tier, readable)
                     .find(localStart(), eligible);
         } catch (StoreException e) {
-            if (!isLoss(e)) {
+            // An empty tier would give up the offsets below the local log with its next commit.
+            if (!isLoss(e) || !tier.hasRecords()) {
                 throw e;
             }
             LOG.warn("Cannot rebuild the tier partition={}: {}", partition.topicPartition(), e.getMessage());
