@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.DoubleAdder;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -71,17 +72,17 @@ class RestoredTierTest {
     }
 
     @Test
-    void aTierWhoseRecordsWereAllDeletedContinuesAtTheLocalLog() throws Exception {
+    void onlyAnOperatorGivesUpThePointersRecords() throws Exception {
         writeAroundACopy("orders", 1);
         List<Path> pieces = objects(".log");
-        try (Admin admin = admin()) {
-            admin.deleteRecords(Map.of(ORDERS, RecordsToDelete.beforeOffset(8)))
-                    .all()
-                    .get();
-        }
+        deleteRecordsBefore(8);
         awaitDeletion(pieces);
 
         restore();
+        Await.until("the leader has tried several times", WAIT, () -> errors() > 2);
+        assertThat(pointer().hasRecords()).isTrue();
+
+        deleteRecordsBefore(8);
         writeToTier(ORDERS);
 
         assertThat(keys()).isEqualTo(keysFrom(8));
@@ -152,6 +153,21 @@ class RestoredTierTest {
 
     private static void awaitDeletion(List<Path> objects) {
         Await.until("the old objects are deleted", WAIT, () -> objects.stream().noneMatch(Files::exists));
+    }
+
+    private void deleteRecordsBefore(long offset) throws Exception {
+        try (Admin admin = admin()) {
+            admin.deleteRecords(Map.of(ORDERS, RecordsToDelete.beforeOffset(offset)))
+                    .all()
+                    .get();
+        }
+    }
+
+    private double errors() {
+        var errors = new DoubleAdder();
+        cluster.node(1)
+                .report((name, value, _) -> errors.add(name.equals("moldau_tier_task_errors_total") ? value : 0));
+        return errors.sum();
     }
 
     private TierPointer pointer() {

@@ -115,9 +115,8 @@ final class TierLeader {
         }
         TierPointer tier = settings.pointers().get(partition.topicPartition().partition());
         if (tier == null) {
-            // The pointer precedes the first object, so that the topic's deletion finds all objects. It does not give
-            // up the offsets below the local log yet, which restored metadata may find in the store.
-            commit = tiers.commitStart(partition, leaderEpoch, 0);
+            // The pointer precedes the first object, so that the topic's deletion finds all objects.
+            commit = tiers.commitStart(partition, leaderEpoch, partition.logStartOffset());
             return false;
         }
         if (proposed != null && proposed.generation() > tier.generation()) {
@@ -221,13 +220,6 @@ final class TierLeader {
                 name, image.cluster().incarnation(), image.history().recovery().predecessors(), leaderEpoch);
     }
 
-    /// Whether all that a restored pointer has below the local log was deleted before the restore.
-    private boolean isOutlived(TierPointer tier, MetadataImage image) throws StoreException {
-        return predatesRestore(tier.manifest(), image)
-                && new TierRebuild(tiers.objects(), tiers.prefix(partition), tier, List.of())
-                        .allStartFrom(localStart(), name -> predatesRestore(name, image));
-    }
-
     private static boolean isLoss(StoreException failure) {
         return failure.kind() == StoreException.Kind.NOT_FOUND || failure.kind() == StoreException.Kind.CORRUPT;
     }
@@ -243,7 +235,7 @@ final class TierLeader {
         if (rebuild(settings, tier, List.of(), image)) {
             return true;
         }
-        if (tier.hasRecords() && !settings.deleting() && !isOutlived(tier, image)) {
+        if (tier.hasRecords() && !settings.deleting()) {
             throw new StoreException(
                     failure.kind(),
                     failure.getMessage() + " Restore that object, or give up the offsets below " + tier.endOffset()

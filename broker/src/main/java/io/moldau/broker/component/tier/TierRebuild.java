@@ -40,9 +40,13 @@ record TierRebuild(ObjectStore objects, String prefix, TierPointer known, List<P
     /// @throws StoreException of kind CORRUPT if the manifests contradict each other or the pointer
     @Nullable
     Found find(long localStart, Predicate<String> eligible) throws StoreException {
-        Set<String> names = names();
+        var names = new TreeSet<String>();
+        objects.forEach(prefix, entry -> names.add(entry.key().substring(prefix.length())));
+        List<String> manifests = names.stream()
+                .filter(name -> TierNames.isManifestAfter(name, known.generation()) && eligible.test(name))
+                .toList();
         long end = known.hasRecords() ? Math.max(known.endOffset(), localStart) : localStart;
-        List<Piece> later = presentTail(agreed(laterManifests(names, eligible), end), names);
+        List<Piece> later = agreed(manifests, end, names);
         if (later.isEmpty()) {
             return null;
         }
@@ -60,41 +64,19 @@ record TierRebuild(ObjectStore objects, String prefix, TierPointer known, List<P
         return start > known.endOffset() ? null : new Found(pieces, known.startOffset(), lastEpoch(later.getLast()));
     }
 
-    /// Whether there are later manifests, and none lists a record below that offset.
-    boolean allStartFrom(long offset, Predicate<String> eligible) throws StoreException {
-        List<String> manifests = laterManifests(names(), eligible);
-        for (String name : manifests) {
-            List<Piece> pieces = TierManifest.read(objects, prefix + name).pieces();
-            if (!pieces.isEmpty() && startOf(pieces) < offset) {
-                return false;
-            }
-        }
-        return !manifests.isEmpty();
-    }
-
-    private Set<String> names() throws StoreException {
-        var names = new TreeSet<String>();
-        objects.forEach(prefix, entry -> names.add(entry.key().substring(prefix.length())));
-        return names;
-    }
-
-    private List<String> laterManifests(Set<String> names, Predicate<String> eligible) {
-        return names.stream()
-                .filter(name -> TierNames.isManifestAfter(name, known.generation()) && eligible.test(name))
-                .toList();
-    }
-
     /// The longest list of pieces up to the one that reaches `end`. Retention only removes pieces from the start.
-    private List<Piece> agreed(List<String> manifests, long end) throws StoreException {
+    private List<Piece> agreed(List<String> manifests, long end, Set<String> names) throws StoreException {
         List<Piece> longest = List.of();
         String source = "";
         for (String name : manifests) {
             TierManifest manifest = TierManifest.read(objects, prefix + name);
             int last = manifest.pieceFor(end - 1);
-            if (last == manifest.pieces().size() || (last == 0 && startOf(manifest.pieces()) >= end)) {
+            List<Piece> pieces = last == manifest.pieces().size()
+                    ? List.of()
+                    : presentTail(manifest.pieces().subList(0, last + 1), names);
+            if (pieces.isEmpty() || startOf(pieces) >= end) {
                 continue;
             }
-            List<Piece> pieces = manifest.pieces().subList(0, last + 1);
             int common = Math.min(longest.size(), pieces.size());
             if (!haveSameRecords(tail(longest, common), tail(pieces, common))) {
                 throw new StoreException(
@@ -133,7 +115,7 @@ record TierRebuild(ObjectStore objects, String prefix, TierPointer known, List<P
         return pieces.subList(pieces.size() - count, pieces.size());
     }
 
-    /// The manifest of a failed commit can outlive the pieces that it lists.
+    /// The manifest of a failed commit or of an abandoned history can outlive the pieces that it lists.
     private static List<Piece> presentTail(List<Piece> pieces, Set<String> names) {
         long present = pieces.reversed().stream()
                 .takeWhile(it -> names.containsAll(Pieces.keys(it.name())))

@@ -83,15 +83,11 @@ class TierRebuildTest {
     }
 
     @Test
-    void onlyLaterManifestsShowThatNothingIsLeftBelowTheLocalLog() throws Exception {
-        var rebuild = new TierRebuild(objects, PREFIX, KNOWN, List.of());
-        assertThat(rebuild.allStartFrom(30, _ -> true)).isFalse();
+    void aManifestWhosePiecesAreDeletedIsIgnored() throws Exception {
+        manifest(4, all.subList(3, 4));
+        objects.delete(Pieces.keys(PREFIX + all.getLast().name()));
 
-        manifest(5, all.subList(3, 4));
-        assertThat(rebuild.allStartFrom(30, _ -> true)).isTrue();
-
-        manifest(4, all.subList(2, 4));
-        assertThat(rebuild.allStartFrom(30, _ -> true)).isFalse();
+        assertThat(find(TierPointer.NONE, List.of(), 40)).isNull();
     }
 
     @Test
