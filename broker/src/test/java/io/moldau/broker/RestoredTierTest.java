@@ -89,20 +89,6 @@ class RestoredTierTest {
     }
 
     @Test
-    void anEmptyReplicaLeadsFromThePointersEnd() throws Exception {
-        awaitDeletion(writeAroundACopy("orders", 1));
-        stop();
-        Files.move(data.resolve("node-1"), data.resolve("lost disk"));
-        restoreController();
-
-        cluster.start();
-        written = 4;
-        writeToTier(ORDERS);
-
-        assertThat(keys()).isEqualTo(keysFrom(0));
-    }
-
-    @Test
     void whatIsDeletedAfterARestoreStaysDeleted() throws Exception {
         writeAroundACopy("other", 600_000);
         writeToTier(ORDERS);
@@ -135,15 +121,11 @@ class RestoredTierTest {
 
     private void restore() throws Exception {
         stop();
-        restoreController();
+        Files.move(data.resolve("node-9"), data.resolve("lost"));
+        Files.move(data.resolve("backup"), data.resolve("node-9"));
         RunMarks.invalidate(new NioLogStorage(), data.resolve("node-1"));
         Files.delete(data.resolve("node-1").resolve(PositionFile.NAME));
         cluster.start();
-    }
-
-    private void restoreController() throws Exception {
-        Files.move(data.resolve("node-9"), data.resolve("lost"));
-        Files.move(data.resolve("backup"), data.resolve("node-9"));
     }
 
     @AfterEach

@@ -330,7 +330,7 @@ public final class TierReader implements RemoteLog {
     }
 
     private End downloadEnd(String prefix, TierPointer tier) throws StoreException {
-        List<TierManifest.Piece> pieces = piecesToEnd(prefix, tier);
+        List<TierManifest.Piece> pieces = TierManifest.of(store, prefix, tier).pieces();
         PieceIndex last = Pieces.index(store, prefix + pieces.getLast().name());
         PieceIndex index = last;
         for (int i = pieces.size() - 2; i >= 0 && index.chunks().isEmpty(); i--) {
@@ -340,21 +340,6 @@ public final class TierReader implements RemoteLog {
                 ? index.baseOffset()
                 : index.chunks().getLast().endOffset();
         return new End(batchesEnd, last.producerSnapshot());
-    }
-
-    /// Only a leader can replace the lost manifest of a restored pointer, and an empty replica needs the end to lead.
-    private List<TierManifest.Piece> piecesToEnd(String prefix, TierPointer tier) throws StoreException {
-        try {
-            return TierManifest.of(store, prefix, tier).pieces();
-        } catch (StoreException e) {
-            TierRebuild.Found found = e.kind() == StoreException.Kind.NOT_FOUND
-                    ? new TierRebuild(store, prefix, tier, List.of()).find(tier.endOffset(), _ -> true)
-                    : null;
-            if (found == null) {
-                throw e;
-            }
-            return found.pieces();
-        }
     }
 
     private ApiException failed(StoreException e) {
