@@ -274,7 +274,16 @@ final class ConsumeCommand implements Callable<Integer> {
                 left--;
                 printed.put(partition, record.offset() + 1);
             }
-            context.out().flush();
+            // This flushes, too.
+            if (context.out().checkError()) {
+                if (group == null) {
+                    return;
+                }
+                throw new ToolException(
+                        "The output cannot be written, so group " + group + " has not committed the last records.",
+                        "Check the free space of the output file. With a pipe, use -n to stop after a number of"
+                                + " records.");
+            }
             if (before - left < records.count()) {
                 // What came and was not printed is not committed either.
                 rewind(consumer, records.partitions(), printed, records);

@@ -5,10 +5,13 @@ import io.moldau.common.time.SystemTime;
 import io.moldau.ops.logging.LoggingProvider;
 import io.moldau.ops.report.QuorumReport.Address;
 import io.moldau.ops.text.PlainText;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.ServiceLoader;
 import java.util.function.Consumer;
@@ -27,6 +30,9 @@ import picocli.CommandLine.TypeConversionException;
 public final class Tool {
 
     public static final int REFUSED = 1;
+    private static final int FILE_TYPE_MASK = 0xF000;
+    private static final int PIPE = 0x1000;
+    private static final int SOCKET = 0xC000;
     private static final Pattern ADDRESS = Pattern.compile("([^:/]+)://(?:\\[([^]]+)]|([^:\\[\\]]+)):([0-9]{1,5})");
 
     private final Machine machine;
@@ -50,7 +56,25 @@ public final class Tool {
         // Directly on the stream, so that checkError reports a closed pipe.
         var out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
         var error = new PrintWriter(new OutputStreamWriter(System.err, StandardCharsets.UTF_8), true);
-        System.exit(run(System.in, out, error, words));
+        int status = run(System.in, out, error, words);
+        System.exit(status == 0 && out.checkError() && !isOutputPipe() ? outputFailed(error) : status);
+    }
+
+    /// A reader such as `head` closes its pipe when it has enough, which is no failure of the command.
+    private static boolean isOutputPipe() {
+        try {
+            int type = (int) Files.getAttribute(Path.of("/dev/stdout"), "unix:mode") & FILE_TYPE_MASK;
+            return type == PIPE || type == SOCKET;
+        } catch (IOException | UnsupportedOperationException e) {
+            // In doubt, the failed write is reported.
+            return false;
+        }
+    }
+
+    private static int outputFailed(PrintWriter error) {
+        error.println("moldau: The command ran, but its output is incomplete: a write to standard output failed.");
+        error.println("  Check the free space and the size limit of the output file.");
+        return REFUSED;
     }
 
     /// Runs one command in this process.

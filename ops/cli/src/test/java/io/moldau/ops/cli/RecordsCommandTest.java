@@ -133,6 +133,37 @@ class RecordsCommandTest {
 
     @Test
     void aMemberCommitsWhatItPrintedAndNoMore() {
+        List<Object> committed = commitsOfAMember();
+
+        assertThat(typed.run("consume orders -g g -e -F %o")).isZero();
+
+        assertThat(typed.out().lines()).containsExactly("0", "1");
+        assertThat(committed).isNotEmpty().allMatch(offset -> offset.equals(2L));
+    }
+
+    @Test
+    void aMemberCommitsNothingThatItCouldNotWrite() {
+        List<Object> committed = commitsOfAMember();
+
+        assertThat(typed.withClosedOutput().run("consume orders -g g -e")).isEqualTo(1);
+
+        assertThat(typed.error()).contains("output cannot be written", "group g");
+        assertThat(committed).isEmpty();
+    }
+
+    @Test
+    void aFailedWriteEndsTheReading() {
+        typed.consumer.schedulePollTask(() -> {
+            throw new AssertionError("a second poll");
+        });
+
+        typed.withClosedOutput().run("consume orders --from-beginning");
+
+        assertThat(typed.error()).isEmpty();
+        assertThat(typed.consumer.closed()).isTrue();
+    }
+
+    private List<Object> commitsOfAMember() {
         var committed = new ArrayList<Object>();
         var consumer = new MockConsumer<byte[], byte[]>("earliest") {
             @Override
@@ -144,11 +175,7 @@ class RecordsCommandTest {
         consumer.schedulePollTask(() -> consumer.rebalance(List.of(FIRST)));
         records();
         consumer.updateEndOffsets(Map.of(FIRST, 2L));
-
-        assertThat(typed.run("consume orders -g g -e -F %o")).isZero();
-
-        assertThat(typed.out().lines()).containsExactly("0", "1");
-        assertThat(committed).isNotEmpty().allMatch(offset -> offset.equals(2L));
+        return committed;
     }
 
     @Test

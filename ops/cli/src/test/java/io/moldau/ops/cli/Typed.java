@@ -47,6 +47,7 @@ public final class Typed {
     private final StringWriter error = new StringWriter();
     private final Cluster cluster;
     private String input = "";
+    private PrintWriter results = new PrintWriter(out);
 
     public Typed(Cluster cluster) {
         this.cluster = cluster;
@@ -54,6 +55,13 @@ public final class Typed {
 
     Typed input(String text) {
         input = text;
+        return this;
+    }
+
+    /// Every write of a result fails.
+    Typed withClosedOutput() {
+        results = new PrintWriter(new StringWriter());
+        results.close();
         return this;
     }
 
@@ -78,7 +86,7 @@ public final class Typed {
             }
         };
         var context = new ToolContext(
-                new PrintWriter(out),
+                results,
                 notes,
                 new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)),
                 NOW,

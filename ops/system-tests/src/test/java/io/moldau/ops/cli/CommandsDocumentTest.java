@@ -81,6 +81,7 @@ class CommandsDocumentTest {
                 A command prints only its result to standard output, with `--json` as JSON. Progress and errors go to standard
                 error; an error has two lines, its cause and its remedy. The exit status is 0 for success, 1 for a failure or a
                 problem that was found, and 2 for an invalid command line (for `check-config`, also invalid settings).
+                Output that cannot be written is a failure. A closed pipe is one only for `consume` with a group.
                 `source <(moldau completion)` enables completion in bash and zsh.
 
                 Commands that connect to a cluster take `--bootstrap-server` (default `localhost:9092`) or

@@ -13,6 +13,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Every command against one node. The short form launches only some, the long form all.
@@ -80,6 +82,21 @@ class CommandsIT {
                 .isEqualTo(status);
         assertThat(result.error()).doesNotContain("\tat ", "Exception");
         return result.error();
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void outputToAFullDiskFailsAndAClosedPipeDoesNot() throws Exception {
+        var command = new ProcessBuilder(NodeProcess.launcher().toString(), "explain", "error", "NOT_ENOUGH_REPLICAS");
+
+        Process piped = command.start();
+        piped.getInputStream().close();
+        Process full = command.redirectOutput(Path.of("/dev/full").toFile()).start();
+
+        assertThat(piped.errorReader().readAllAsString()).isEmpty();
+        assertThat(piped.waitFor()).isZero();
+        assertThat(full.errorReader().readAllAsString()).contains("output is incomplete");
+        assertThat(full.waitFor()).isOne();
     }
 
     @Test
