@@ -2,6 +2,7 @@ package io.moldau.broker.config;
 
 import io.moldau.common.config.ConfigKey;
 import io.moldau.common.config.ConfigSchema;
+import io.moldau.common.config.Units;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,6 +25,9 @@ public final class ForeignKeys {
     }
 
     private static final String ZOOKEEPER = "ZooKeeper settings, which Apache Kafka removed in 4.0.";
+    /// The first remedy keeps the present behavior: a corrected retention would delete records at the start.
+    private static final String NO_EFFECT = " Apache Kafka ignores it: remove it to keep the present behavior.";
+
     private static final String UNKNOWN = "not known to Apache Kafka or Moldau; a plug-in's, perhaps.";
 
     private static final Set<String> REMOVED = words("""
@@ -96,8 +100,9 @@ public final class ForeignKeys {
         }
         String meant = meant(lower);
         if (meant != null) {
-            return new Verdict.Refused(
-                    "Unknown configuration " + visible(name) + ". The nearest valid name is " + meant + ".");
+            return new Verdict.Refused("Unknown configuration " + visible(name) + "."
+                    + (name.startsWith("moldau.") ? "" : NO_EFFECT) + " The nearest valid name is " + meant + "."
+                    + Units.warning(name, meant));
         }
         if (name.startsWith("moldau.")) {
             return new Verdict.Refused("Unknown configuration " + name + ". Moldau has no such key.");
@@ -141,7 +146,9 @@ public final class ForeignKeys {
             String reason = "a topic setting. The brokers' default for it is "
                     + ofTopics.synonyms().getFirst() + ".";
             return PROTECTION.matcher(name).find()
-                    ? new Verdict.Refused(name + " is " + reason + " Use that key.")
+                    ? new Verdict.Refused(name + " is a topic setting." + NO_EFFECT + " Setting "
+                            + ofTopics.synonyms().getFirst() + " instead applies the value to all existing topics"
+                            + " that do not set their own.")
                     : new Verdict.Ignored(reason);
         }
         return null;

@@ -7,6 +7,7 @@ import io.moldau.common.config.ConfigException;
 import io.moldau.common.config.ConfigKey;
 import io.moldau.common.config.ConfigSchema;
 import io.moldau.common.config.ConfigType;
+import io.moldau.common.config.Units;
 import io.moldau.metadata.controller.ConfigValidator;
 import io.moldau.metadata.image.ConfigResource;
 import java.util.ArrayList;
@@ -272,7 +273,7 @@ public final class KnownConfigValidator implements ConfigValidator {
                 String near = ConfigSchema.near(
                         name, schema.keys().stream().map(ConfigKey::name).toList());
                 return invalid("There is no " + kind + " setting " + name + "."
-                        + (near == null ? "" : " The nearest valid name is " + near + "."));
+                        + (near == null ? "" : " The nearest valid name is " + near + "." + Units.warning(name, near)));
             }
             ApiError error = checkValue(known, override.getValue(), Errors.INVALID_CONFIG);
             if (error != null) {

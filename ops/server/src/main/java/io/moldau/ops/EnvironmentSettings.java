@@ -2,6 +2,7 @@ package io.moldau.ops;
 
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.common.config.ConfigSchema;
+import io.moldau.common.config.Units;
 import io.moldau.ops.settings.Findings;
 import io.moldau.ops.settings.VariableNames;
 import io.moldau.ops.settings.image.ImageSettings;
@@ -85,7 +86,8 @@ final class EnvironmentSettings {
         return "The environment variable " + variable + " would set " + named + ", which does not exist. "
                 + (near == null
                         ? "Remove it."
-                        : "The nearest valid name is " + variable(near) + ", for " + names.get(near) + ".");
+                        : "The nearest valid name is " + variable(near) + ", for " + names.get(near) + "."
+                                + Units.warning(named, near));
     }
 
     /// The variable that sets a key.

@@ -128,6 +128,19 @@ class KafkaSettingsTest {
                 .doesNotContain("=secret");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            log.retention.days=30 | log.retention.ms. Its value is in milliseconds
+            log.retention.mb=500  | log.retention.ms. Its value is in milliseconds
+            retention.ms=3600000  | applies the value to all existing topics
+            """)
+    void theFirstRemedyDeletesNoRecords(String line, String consequence) throws IOException {
+        assertThat(check(line).errors())
+                .singleElement()
+                .asString()
+                .containsSubsequence("remove it to keep the present behavior", consequence);
+    }
+
     @Test
     void providersResolvePlaceholders() throws IOException {
         environment.put("APP_ID", "7");

@@ -69,8 +69,10 @@ public final class ConfigSchema {
     /// The refusal of a key that is not known.
     public ConfigException unknown(String name) {
         String nearest = near(name, keys.keySet());
-        return new ConfigException("Unknown configuration " + name
-                + (nearest == null ? "." : ". The nearest valid name is " + nearest + "."));
+        return new ConfigException("Unknown configuration " + name + "."
+                + (nearest == null
+                        ? ""
+                        : " The nearest valid name is " + nearest + "." + Units.warning(name, nearest)));
     }
 
     /// The known name that takes the fewest changes of single characters; null if there are no keys.
