@@ -383,6 +383,15 @@ groups:
           summary: "{{ $labels.instance }} deleted records that a work queue had not finished"
           description: "The cause is DeleteRecords or corruption, or retention or compaction below level 9 of moldau.version."
           runbook_url: "ops/docs/operations.md#moldauqueuerecordsdeleted"
+      - alert: MoldauCoordinatorLoadFailed
+        expr: "moldau_hazards{kind=\"coordinator_load_failed\"} > 0"
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} cannot load a coordinator"
+          description: "Some groups or transactions are not served. `moldau doctor` names the partition, the offset and the cause."
+          runbook_url: "ops/docs/operations.md#moldaucoordinatorloadfailed"
       - alert: MoldauQueueStalled
         expr: "moldau_hazards{kind=\"queue_stalled\"} > 0"
         for: 5m
@@ -639,6 +648,15 @@ groups:
           summary: "{{ $labels.instance }} shares its tiered storage with a cluster that has other metadata"
           description: "It deletes no objects, so the store grows. `moldau doctor` has the steps."
           runbook_url: "ops/docs/operations.md#moldautierstoreshared"
+      - alert: MoldauTierStalled
+        expr: "moldau_hazards{kind=\"tier_stalled\"} > 0"
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} keeps failing to upload a tiered partition"
+          description: "Its local segments accumulate. `moldau doctor` names a partition and the cause."
+          runbook_url: "ops/docs/operations.md#moldautierstalled"
       - alert: MoldauTierFailing
         expr: "increase(moldau_tier_task_errors_total[2m]) > 0 or increase(moldau_tier_read_errors_total[2m]) > 0"
         for: 5m

@@ -824,6 +824,28 @@ tests:
               description: "The cause is DeleteRecords or corruption, or retention or compaction below level 9 of moldau.version."
               runbook_url: "ops/docs/operations.md#moldauqueuerecordsdeleted"
   - interval: 30s
+    name: MoldauCoordinatorLoadFailed
+    input_series:
+      - series: "moldau_hazards{kind=\"coordinator_load_failed\",instance=\"a:9644\"}"
+        values: "0x4 1x20"
+      - series: "moldau_hazards{kind=\"coordinator_load_failed\",instance=\"b:9644\"}"
+        values: "0x24"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauCoordinatorLoadFailed
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauCoordinatorLoadFailed
+        exp_alerts:
+          - exp_labels:
+              severity: "critical"
+              kind: "coordinator_load_failed"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 cannot load a coordinator"
+              description: "Some groups or transactions are not served. `moldau doctor` names the partition, the offset and the cause."
+              runbook_url: "ops/docs/operations.md#moldaucoordinatorloadfailed"
+  - interval: 30s
     name: MoldauQueueStalled
     input_series:
       - series: "moldau_hazards{kind=\"queue_stalled\",instance=\"a:9644\"}"
@@ -1523,6 +1545,28 @@ tests:
               summary: "a:9644 shares its tiered storage with a cluster that has other metadata"
               description: "It deletes no objects, so the store grows. `moldau doctor` has the steps."
               runbook_url: "ops/docs/operations.md#moldautierstoreshared"
+  - interval: 30s
+    name: MoldauTierStalled
+    input_series:
+      - series: "moldau_hazards{kind=\"tier_stalled\",instance=\"a:9644\"}"
+        values: "0x4 1x20"
+      - series: "moldau_hazards{kind=\"tier_stalled\",instance=\"b:9644\"}"
+        values: "0x24"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauTierStalled
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauTierStalled
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              kind: "tier_stalled"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 keeps failing to upload a tiered partition"
+              description: "Its local segments accumulate. `moldau doctor` names a partition and the cause."
+              runbook_url: "ops/docs/operations.md#moldautierstalled"
   - interval: 30s
     name: MoldauTierFailing
     input_series:

@@ -3,6 +3,7 @@ package io.moldau.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.lifecycle.PositionFile;
+import io.moldau.common.hazard.Hazard;
 import io.moldau.log.dir.RunMarks;
 import io.moldau.log.storage.NioLogStorage;
 import io.moldau.metadata.image.MetadataImage;
@@ -81,9 +82,13 @@ class RestoredTierTest {
         restore();
         Await.until("the leader has tried several times", WAIT, () -> errors() > 2);
         assertThat(pointer().hasRecords()).isTrue();
+        Await.until("the hazard", WAIT, () -> cluster.hazards(1).count(Hazard.TIER_STALLED) == 1);
+        assertThat(cluster.hazards(1).all())
+                .anySatisfy(it -> assertThat(it.text()).contains("orders-0", "DeleteRecords"));
 
         deleteRecordsBefore(8);
         writeToTier(ORDERS);
+        Await.until("no hazard", WAIT, () -> cluster.hazards(1).count(Hazard.TIER_STALLED) == 0);
 
         assertThat(keys()).isEqualTo(keysFrom(8));
     }

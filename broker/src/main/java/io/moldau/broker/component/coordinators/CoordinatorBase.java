@@ -116,7 +116,8 @@ public final class CoordinatorBase implements Component {
                 compression,
                 new CoordinatorBatchLimit(topic, node.resolver(), node::image),
                 loadBufferBytes,
-                writeTimeoutMs);
+                writeTimeoutMs,
+                node.hazards());
     }
 
     PartitionRegistry partitions() {

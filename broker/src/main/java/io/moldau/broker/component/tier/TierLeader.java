@@ -75,6 +75,8 @@ final class TierLeader {
     /// When a step may follow one that failed. Each attempt at an upload reads the whole segment.
     long nextAttemptNanos;
 
+    final FailedSteps failedSteps = new FailedSteps();
+
     TierLeader(
             NodeContext node,
             TierStore tiers,

@@ -118,6 +118,7 @@ public final class TierTask implements Task {
                 .filter(it -> it.settings().tier().enabled()
                         || !it.settings().tier().pointers().isEmpty())
                 .toList();
+        reportStalled(tiered);
         if (tiered.isEmpty() && image.tiers().removed().isEmpty()) {
             node.hazards().clear(Hazard.TIER_STORE_UNUSABLE, "");
             node.hazards().clear(Hazard.TIER_STORE_SHARED, "");
@@ -159,6 +160,27 @@ public final class TierTask implements Task {
                 purge(storeId, topicId);
             }
         }
+    }
+
+    private void reportStalled(List<Partition> tiered) {
+        List<String> stalled = new ArrayList<>();
+        for (Partition partition : tiered) {
+            TierLeader leader = leaders.get(partition);
+            if (leader != null && leader.failedSteps.isStalled()) {
+                stalled.add(partition.topicPartition() + ": " + leader.failedSteps.lastCause());
+            }
+        }
+        if (stalled.isEmpty()) {
+            node.hazards().clear(Hazard.TIER_STALLED, "");
+            return;
+        }
+        node.hazards()
+                .raise(
+                        Hazard.TIER_STALLED,
+                        "",
+                        "Tiered storage keeps failing for " + stalled.size() + " of this broker's partitions, so their"
+                                + " local segments accumulate. Correct the cause; the broker retries, and its log has"
+                                + " the cause for each partition. " + Collections.min(stalled));
     }
 
     /// Once in an interval: every commit in the cluster begins a round on every broker.
@@ -231,7 +253,9 @@ public final class TierTask implements Task {
             long owed = quota.waitNanos();
             try {
                 busy |= leader.step(settings, node.image());
+                leader.failedSteps.reset();
             } catch (StoreException | IOException e) {
+                leader.failedSteps.add(e);
                 leader.nextAttemptNanos = node.time().nanoseconds() + intervalNanos;
                 throw e;
             } finally {

@@ -4,6 +4,7 @@ import io.moldau.broker.transaction.TransactionEnd;
 import io.moldau.common.Errors;
 import io.moldau.common.FaultHandler;
 import io.moldau.common.TopicPartition;
+import io.moldau.common.hazard.Hazards;
 import io.moldau.common.time.Time;
 import io.moldau.common.time.Timer;
 import io.moldau.wire.record.Compression;
@@ -43,7 +44,36 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> {
             Compression compression,
             IntSupplier batchLimit,
             int loadBufferBytes,
-            long writeTimeoutMs) {
+            long writeTimeoutMs,
+            Hazards hazards) {
+
+        /// With hazards that nothing reads.
+        public Services(
+                CoordinatorLog log,
+                RecordDecoder decoder,
+                Time time,
+                Timer timer,
+                Executor executor,
+                FaultHandler faults,
+                CoordinatorMetrics metrics,
+                Compression compression,
+                IntSupplier batchLimit,
+                int loadBufferBytes,
+                long writeTimeoutMs) {
+            this(
+                    log,
+                    decoder,
+                    time,
+                    timer,
+                    executor,
+                    faults,
+                    metrics,
+                    compression,
+                    batchLimit,
+                    loadBufferBytes,
+                    writeTimeoutMs,
+                    new Hazards());
+        }
 
         /// With a limit that never changes.
         public Services(

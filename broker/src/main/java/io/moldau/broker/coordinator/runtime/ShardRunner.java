@@ -50,6 +50,7 @@ final class ShardRunner<S extends CoordinatorShard> {
     private final CoordinatorRuntime.Services services;
     private final ShardMailbox mailbox;
     private final ShardTimers timers;
+    private final LoadHazard loadHazard;
 
     private S shard;
     private long retryMs = FIRST_RETRY_MS;
@@ -78,6 +79,7 @@ final class ShardRunner<S extends CoordinatorShard> {
         this.nextRefusalLogNanos = services.time().nanoseconds();
         this.mailbox = new ShardMailbox(this::endRound, services.faults());
         this.timers = new ShardTimers(services.timer(), services.time(), this::onTimerFired);
+        this.loadHazard = new LoadHazard(services.hazards(), partition, leaderEpoch);
     }
 
     TopicPartition partition() {
@@ -548,6 +550,7 @@ final class ShardRunner<S extends CoordinatorShard> {
                             leaderEpoch,
                             failure);
                     services.metrics().shardFailedToLoad(partition);
+                    loadHazard.undecodable(loadOffset, failure);
                 }
             });
         }
@@ -562,6 +565,12 @@ final class ShardRunner<S extends CoordinatorShard> {
                 retryMs,
                 failure.getMessage());
         services.metrics().shardFailedToLoad(partition);
+        long offset = loadOffset;
+        mailbox.submit(() -> {
+            if (status == Status.LOADING) {
+                loadHazard.unreadable(offset, failure);
+            }
+        });
         shard = newShard.get();
         replayed = 0;
         var deadline = Deadline.afterMillis(services.time().nanoseconds(), retryMs);
@@ -578,6 +587,7 @@ final class ShardRunner<S extends CoordinatorShard> {
     private static final long ROLE_RETRY_MS = 10;
 
     private long replayed;
+    private long loadOffset;
 
     /// @return the offset up to which the shard knows the log
     private long replayLog() {
@@ -595,6 +605,7 @@ final class ShardRunner<S extends CoordinatorShard> {
                     return next;
                 }
             }
+            loadOffset = next;
             var chunk = services.log().read(partition, leaderEpoch, next, services.loadBufferBytes());
             if (!chunk.hasRemaining()) {
                 return next;
@@ -615,10 +626,12 @@ final class ShardRunner<S extends CoordinatorShard> {
         while (batches.tryNext() == RecordBatches.Step.BATCH) {
             var batch = batches.batch();
             next = batch.lastOffset() + 1;
+            loadOffset = batch.baseOffset();
             for (var record : batch.records(DecompressionLimits.DEFAULT)) {
                 if (record.offset() < from) {
                     continue;
                 }
+                loadOffset = record.offset();
                 if (batch.isControl()) {
                     if (ControlRecord.parse(record) instanceof ControlRecord.EndTransaction end) {
                         shard.replayEndTransaction(batch.producerId(), batch.producerEpoch(), end.committed());
@@ -648,6 +661,7 @@ final class ShardRunner<S extends CoordinatorShard> {
             return;
         }
         status = Status.ACTIVE;
+        loadHazard.clear();
         long nanos = services.time().nanoseconds() - startedNanos;
         LOG.debug(
                 "Coordinator loaded: partition={} leaderEpoch={} records={} ms={}",
@@ -676,6 +690,7 @@ final class ShardRunner<S extends CoordinatorShard> {
             }
             status = Status.CLOSED;
             timers.cancelAll();
+            loadHazard.clear();
             if (before != Status.ACTIVE) {
                 return; // While it loads, the shard is the loading thread's, and nobody waits in it.
             }

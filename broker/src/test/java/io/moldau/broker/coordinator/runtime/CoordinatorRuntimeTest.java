@@ -6,6 +6,8 @@ import io.moldau.broker.transaction.TransactionEnd;
 import io.moldau.common.Errors;
 import io.moldau.common.FaultHandler;
 import io.moldau.common.TopicPartition;
+import io.moldau.common.hazard.Hazard;
+import io.moldau.common.hazard.Hazards;
 import io.moldau.common.time.HashedWheelTimer;
 import io.moldau.log.producer.TransactionTerms;
 import io.moldau.testing.MockTime;
@@ -34,6 +36,7 @@ class CoordinatorRuntimeTest {
     private final MemoryCoordinatorLog log = new MemoryCoordinatorLog(1);
     private final List<CounterShard> shards = new ArrayList<>();
     private final List<String> answers = new ArrayList<>();
+    private final Hazards hazards = new Hazards();
     private final CoordinatorRuntime<CounterShard> runtime = new CoordinatorRuntime<>(
             "topic",
             partition -> {
@@ -49,9 +52,10 @@ class CoordinatorRuntimeTest {
                     faults,
                     CoordinatorMetrics.NONE,
                     Compression.NONE,
-                    2_000,
+                    () -> 2_000,
                     300,
-                    5_000));
+                    5_000,
+                    hazards));
 
     private CounterShard shard() {
         return shards.getLast();
@@ -147,6 +151,7 @@ class CoordinatorRuntimeTest {
         CounterShard partial = shards.get(1);
         advance(1_000);
         add("a");
+        assertThat(hazards.count(Hazard.COORDINATOR_LOAD_FAILED)).isOne();
 
         log.corruptFrom = Long.MAX_VALUE;
         advance(1_000);
@@ -154,6 +159,7 @@ class CoordinatorRuntimeTest {
 
         assertThat(answers).containsExactly("COORDINATOR_LOAD_IN_PROGRESS", "a51");
         assertThat(shard()).isNotSameAs(partial);
+        assertThat(hazards.all()).isEmpty();
     }
 
     @Test
@@ -392,6 +398,27 @@ class CoordinatorRuntimeTest {
 
         assertThat(runtime.hasFailed(0)).isTrue();
         assertThat(answers).containsExactly("NOT_COORDINATOR");
+    }
+
+    @Test
+    void aShardThatFailedToLoadIsAHazardWhileThisNodeLeads() {
+        add("a");
+        log.addBatch(new BatchBuilder()
+                .append(1L, new byte[] {0, 2, 0, 50}, new byte[] {9})
+                .build());
+        for (int epoch = 2; epoch <= 3; epoch++) {
+            log.electedAt(epoch);
+            runtime.elected(0, epoch, shard -> CoordinatorResult.NOTHING);
+            runBackground();
+
+            assertThat(hazards.all()).singleElement().satisfies(hazard -> {
+                assertThat(hazard.kind()).isEqualTo(Hazard.COORDINATOR_LOAD_FAILED);
+                assertThat(hazard.text()).contains("topic-0", "at offset 1 ", "moldau log dump");
+            });
+        }
+
+        runtime.resigned(0);
+        assertThat(hazards.all()).isEmpty();
     }
 
     @Test

@@ -51,7 +51,11 @@ public enum Hazard {
     /// The cluster's stored `min.insync.replicas` is lower than the one in this node's settings.
     OVERRIDDEN_SETTING(false),
     /// A cluster with other metadata has used the store of tiered storage, so no object is deleted.
-    TIER_STORE_SHARED(false);
+    TIER_STORE_SHARED(false),
+    /// The leader of a tiered partition fails again and again, so it uploads and deletes nothing.
+    TIER_STALLED(false),
+    /// A partition of a coordinator's topic cannot be loaded, so its groups or transactions are not served.
+    COORDINATOR_LOAD_FAILED(false);
 
     /// A node describes each raised hazard as a read-only broker setting, `moldau.hazard.KIND.N`, so that a client
     /// finds the hazards of all brokers without knowing their admin listeners.
