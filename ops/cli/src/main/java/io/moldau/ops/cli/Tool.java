@@ -5,13 +5,10 @@ import io.moldau.common.time.SystemTime;
 import io.moldau.ops.logging.LoggingProvider;
 import io.moldau.ops.report.QuorumReport.Address;
 import io.moldau.ops.text.PlainText;
-import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.ServiceLoader;
 import java.util.function.Consumer;
@@ -30,9 +27,6 @@ import picocli.CommandLine.TypeConversionException;
 public final class Tool {
 
     public static final int REFUSED = 1;
-    private static final int FILE_TYPE_MASK = 0xF000;
-    private static final int PIPE = 0x1000;
-    private static final int SOCKET = 0xC000;
     private static final Pattern ADDRESS = Pattern.compile("([^:/]+)://(?:\\[([^]]+)]|([^:\\[\\]]+)):([0-9]{1,5})");
 
     private final Machine machine;
@@ -53,27 +47,18 @@ public final class Tool {
             String logger = "moldau.log.level." + library;
             System.setProperty(logger, System.getProperty(logger, "off"));
         }
-        // Directly on the stream, so that checkError reports a closed pipe.
-        var out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
+        var stdout = new StandardOutput();
+        var out = new PrintWriter(stdout, true, StandardCharsets.UTF_8);
         var error = new PrintWriter(new OutputStreamWriter(System.err, StandardCharsets.UTF_8), true);
         int status = run(System.in, out, error, words);
-        System.exit(status == 0 && out.checkError() && !isOutputPipe() ? outputFailed(error) : status);
+        out.flush();
+        String failure = stdout.failure();
+        System.exit(status == 0 && failure != null ? outputFailed(error, failure) : status);
     }
 
-    /// A reader such as `head` closes its pipe when it has enough, which is no failure of the command.
-    private static boolean isOutputPipe() {
-        try {
-            int type = (int) Files.getAttribute(Path.of("/dev/stdout"), "unix:mode") & FILE_TYPE_MASK;
-            return type == PIPE || type == SOCKET;
-        } catch (IOException | UnsupportedOperationException e) {
-            // In doubt, the failed write is reported.
-            return false;
-        }
-    }
-
-    private static int outputFailed(PrintWriter error) {
-        error.println("moldau: The command ran, but its output is incomplete: a write to standard output failed.");
-        error.println("  Check the free space and the size limit of the output file.");
+    private static int outputFailed(PrintWriter error, String cause) {
+        error.println("moldau: The command ran, but its output is incomplete: " + cause + ".");
+        error.println("  Write to a file with enough free space, or to a blocking pipe.");
         return REFUSED;
     }
 
