@@ -26,7 +26,8 @@ public final class ForeignKeys {
 
     private static final String ZOOKEEPER = "ZooKeeper settings, which Apache Kafka removed in 4.0.";
     /// The first remedy keeps the present behavior: a corrected retention would delete records at the start.
-    private static final String NO_EFFECT = " Apache Kafka ignores it: remove it to keep the present behavior.";
+    private static final String NO_EFFECT =
+            " Apache Kafka ignores it: on an existing cluster, remove it to keep the present retention.";
 
     private static final String UNKNOWN = "not known to Apache Kafka or Moldau; a plug-in's, perhaps.";
 
@@ -101,7 +102,7 @@ public final class ForeignKeys {
         String meant = meant(lower);
         if (meant != null) {
             return new Verdict.Refused("Unknown configuration " + visible(name) + "."
-                    + (name.startsWith("moldau.") ? "" : NO_EFFECT) + " The nearest valid name is " + meant + "."
+                    + (isRetention(meant) ? NO_EFFECT : "") + " The nearest valid name is " + meant + "."
                     + Units.warning(name, meant));
         }
         if (name.startsWith("moldau.")) {
@@ -145,13 +146,21 @@ public final class ForeignKeys {
         if (ofTopics != null && !ofTopics.synonyms().isEmpty()) {
             String reason = "a topic setting. The brokers' default for it is "
                     + ofTopics.synonyms().getFirst() + ".";
+            if (name.contains("retention")) {
+                return new Verdict.Refused(name + " is a topic setting." + NO_EFFECT + " Setting "
+                        + ofTopics.synonyms().getFirst()
+                        + " instead applies the value to all topics that do not set their own.");
+            }
             return PROTECTION.matcher(name).find()
-                    ? new Verdict.Refused(name + " is a topic setting." + NO_EFFECT + " Setting "
-                            + ofTopics.synonyms().getFirst() + " instead applies the value to all existing topics"
-                            + " that do not set their own.")
+                    ? new Verdict.Refused(name + " is " + reason + " Use that key.")
                     : new Verdict.Ignored(reason);
         }
         return null;
+    }
+
+    /// Whether correcting a name to this one can delete what an existing cluster keeps.
+    private static boolean isRetention(String key) {
+        return !key.startsWith("moldau.") && (key.contains("retention") || key.equals("log.cleanup.policy"));
     }
 
     private static boolean isOfClients(String prefixed) {

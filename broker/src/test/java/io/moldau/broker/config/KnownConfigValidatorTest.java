@@ -31,7 +31,7 @@ class KnownConfigValidatorTest {
         assertFine(topic, "retention.ms", "-1");
         assertFine(topic, "cleanup.policy", "compact");
         assertRefused(topic, "retention.mss", "1", Errors.INVALID_CONFIG, "nearest valid name is retention.ms");
-        assertRefused(topic, "retention.mb", "500", Errors.INVALID_CONFIG, "Its value is in milliseconds");
+        assertRefused(topic, "retention.mb", "500", Errors.INVALID_CONFIG, "retention.bytes. Its value is in bytes");
         assertRefused(topic, "retention.ms", "x", Errors.INVALID_CONFIG, "fits the type LONG");
         assertRefused(topic, "segment.bytes", "1", Errors.INVALID_CONFIG, "at least 1048576");
         assertRefused(

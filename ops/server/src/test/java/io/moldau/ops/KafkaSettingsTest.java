@@ -131,14 +131,24 @@ class KafkaSettingsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             log.retention.days=30 | log.retention.ms. Its value is in milliseconds
-            log.retention.mb=500  | log.retention.ms. Its value is in milliseconds
-            retention.ms=3600000  | applies the value to all existing topics
+            log.retention.mb=500  | log.retention.bytes. Its value is in bytes
+            log.retention.hrs=48  | log.retention.hours.
+            retention.ms=3600000  | applies the value to all topics
             """)
     void theFirstRemedyDeletesNoRecords(String line, String consequence) throws IOException {
         assertThat(check(line).errors())
                 .singleElement()
                 .asString()
-                .containsSubsequence("remove it to keep the present behavior", consequence);
+                .containsSubsequence("remove it to keep the present retention", consequence);
+    }
+
+    @Test
+    void aMisspelledSecurityKeyIsToBeCorrected() throws IOException {
+        assertThat(check("ssl.client.auht=required").errors())
+                .singleElement()
+                .asString()
+                .contains("ssl.client.auth")
+                .doesNotContain("remove");
     }
 
     @Test

@@ -100,7 +100,17 @@ public final class ConfigSchema {
     public static @Nullable String near(String name, Iterable<String> names) {
         String nearest = nearest(name, names);
         int allowed = name.length() < 8 ? 1 : Math.clamp(name.length() / 6, 2, 4);
-        return nearest != null && distance(name, nearest, allowed + 1) <= allowed ? nearest : null;
+        if (nearest == null || distance(name, nearest, allowed + 1) > allowed) {
+            return null;
+        }
+        // By its letters, retention.mb is nearest to retention.ms.
+        String related = Units.withUsualUnit(name);
+        for (String known : names) {
+            if (known.equals(related)) {
+                return known;
+            }
+        }
+        return nearest;
     }
 
     /// Levenshtein's distance, or `bound` if it is not below that.

@@ -18,6 +18,17 @@ public final class Units {
                 : " Its value is in " + unit + ", so convert yours if it has another unit.";
     }
 
+    /// The name with the unit that settings have for its quantity.
+    static String withUsualUnit(String name) {
+        int last = name.lastIndexOf('.') + 1;
+        return switch (name.substring(last)) {
+            case "kb", "mb", "gb", "tb", "size" -> name.substring(0, last) + "bytes";
+            case "h", "hr", "hrs" -> name.substring(0, last) + "hours";
+            case "min", "mins" -> name.substring(0, last) + "minutes";
+            default -> name;
+        };
+    }
+
     private static @Nullable String of(String name) {
         String dotted = name.toLowerCase(Locale.ROOT).replace('_', '.').replace('-', '.');
         return switch (dotted.substring(dotted.lastIndexOf('.') + 1)) {
