@@ -12,8 +12,8 @@ record LoadHazard(Hazards hazards, TopicPartition partition, int leaderEpoch) {
         raise(
                 offset,
                 cause,
-                "The broker retries, and repairs a corrupt segment from another replica. Start the other replicas and"
-                        + " check the disk.");
+                "The broker retries, and repairs a corrupt segment from another replica. Start the other replicas, or"
+                        + " restore the file from a copy if there are none.");
     }
 
     void undecodable(long offset, RuntimeException cause) {
