@@ -82,15 +82,39 @@ class RestoredTierTest {
         restore();
         Await.until("the leader has tried several times", WAIT, () -> errors() > 2);
         assertThat(pointer().hasRecords()).isTrue();
-        Await.until("the hazard", WAIT, () -> cluster.hazards(1).count(Hazard.TIER_STALLED) == 1);
-        assertThat(cluster.hazards(1).all())
-                .anySatisfy(it -> assertThat(it.text()).contains("orders-0", "DeleteRecords"));
+        awaitStall("DeleteRecords");
 
         deleteRecordsBefore(8);
         writeToTier(ORDERS);
         Await.until("no hazard", WAIT, () -> cluster.hazards(1).count(Hazard.TIER_STALLED) == 0);
 
         assertThat(keys()).isEqualTo(keysFrom(8));
+    }
+
+    @Test
+    void aMissingPieceIsNamedAndCostsNoRecords() throws Exception {
+        awaitDeletion(writeAroundACopy("orders", 1));
+        Path piece = objects(".log").stream().sorted().toList().get(1);
+        stop();
+        Files.move(piece, data.resolve("piece"));
+
+        restoreStopped();
+        awaitStall("still has records below offset");
+        Files.move(data.resolve("piece"), piece);
+        writeToTier(ORDERS);
+
+        assertThat(keys()).isEqualTo(keysFrom(0));
+    }
+
+    @Test
+    void anEmptyReplicaThatCannotReadItsTierIsAHazard() throws Exception {
+        awaitDeletion(writeAroundACopy("orders", 1));
+        stop();
+        Files.move(data.resolve("node-1").resolve("orders-0"), data.resolve("lost-replica"));
+
+        restoreStopped();
+
+        awaitStall("orders-0 is offline");
     }
 
     @Test
@@ -124,8 +148,21 @@ class RestoredTierTest {
         return known;
     }
 
+    private void awaitStall(String cause) {
+        Await.until(
+                "a hazard says: " + cause,
+                WAIT,
+                () -> cluster.hazards(1).all().stream()
+                        .anyMatch(it ->
+                                it.kind() == Hazard.TIER_STALLED && it.text().contains(cause)));
+    }
+
     private void restore() throws Exception {
         stop();
+        restoreStopped();
+    }
+
+    private void restoreStopped() throws Exception {
         Files.move(data.resolve("node-9"), data.resolve("lost"));
         Files.move(data.resolve("backup"), data.resolve("node-9"));
         RunMarks.invalidate(new NioLogStorage(), data.resolve("node-1"));

@@ -219,6 +219,32 @@ class TieredStorageTest {
         await("the uploads", () -> offset(OffsetSpec.earliestLocal()) > 150);
     }
 
+    @Test
+    void failingUploadsAreAHazardUnderAQuota() throws Exception {
+        start(1, List.of(1));
+        write(6);
+        await("local deletion", () -> offset(OffsetSpec.earliestLocal()) > 30);
+        var quota = new ConfigEntry("remote.log.manager.copy.max.bytes.per.second", "1000000");
+        admin.incrementalAlterConfigs(Map.of(
+                        new ConfigResource(ConfigResource.Type.BROKER, ""),
+                        List.of(new AlterConfigOp(quota, AlterConfigOp.OpType.SET))))
+                .all()
+                .get();
+        try (var files = LiveFiles.walk(store())) {
+            storage.breakDown(files.filter(it -> it.toString().endsWith(".log"))
+                    .findFirst()
+                    .orElseThrow()
+                    .getParent());
+        }
+
+        write(6);
+
+        await("the hazard", () -> cluster.hazards(1).count(Hazard.TIER_STALLED) == 1);
+        assertThat(cluster.hazards(1).all())
+                .anySatisfy(
+                        it -> assertThat(it.text()).endsWith("orders-0: Requests to the store fail (UNAVAILABLE)."));
+    }
+
     private double errors() {
         var errors = new DoubleAdder();
         cluster.node(1)

@@ -106,6 +106,9 @@ public final class Partition {
     /// The election that waits until the log agrees with the tier. Written inside the mailbox.
     volatile @Nullable PartitionRegistration deferredElection;
 
+    /// That election, if the tier could not be read for it.
+    volatile @Nullable PartitionRegistration blockedElection;
+
     /// Known once the store has been asked, which only a conflict causes.
     volatile PartitionTier.@Nullable Gap gapAtTierEnd;
 

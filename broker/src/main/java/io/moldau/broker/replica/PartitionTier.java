@@ -195,6 +195,7 @@ public record PartitionTier(Partition partition) {
             return;
         }
         startAtEnd(new FollowerTerm(PartitionRegistration.NO_LEADER, elected.leaderEpoch()), outcome -> {
+            partition.blockedElection = outcome instanceof FollowerOutcome.Failed ? elected : null;
             if (outcome instanceof FollowerOutcome.Failed failed) {
                 LOG.warn(
                         "An elected replica does not restart at the tier's end partition={}: {}",
@@ -204,6 +205,12 @@ public record PartitionTier(Partition partition) {
             partition.resumeElection();
             partition.restartingAtTier.set(false);
         });
+    }
+
+    /// Whether this replica is elected, and its last attempt to start at the tier's end has failed.
+    public boolean isElectionBlocked() {
+        PartitionRegistration elected = partition.deferredElection;
+        return elected != null && elected.equals(partition.blockedElection);
     }
 
     /// The low watermark rises when the new log start offset is committed.

@@ -1,6 +1,8 @@
 package io.moldau.broker.component.tier;
 
+import io.moldau.log.store.StoreException;
 /// The steps of one tier leader that have failed in a row. For one thread.
+
 final class FailedSteps {
     /// A single failed request is usual for an object store.
     private static final int STALLED_AT = 3;
@@ -10,7 +12,18 @@ final class FailedSteps {
 
     void add(Exception failure) {
         count = Math.min(count + 1, STALLED_AT);
-        lastCause = String.valueOf(failure.getMessage());
+        lastCause = describe(failure);
+    }
+
+    /// `/ready` needs no login, and a store's own error text can name accounts.
+    private static String describe(Exception failure) {
+        if (!(failure instanceof StoreException store)) {
+            return String.valueOf(failure.getMessage());
+        }
+        return switch (store.kind()) {
+            case NOT_FOUND, CORRUPT, NEWER_FORMAT, SOURCE -> String.valueOf(failure.getMessage());
+            case DENIED, THROTTLED, UNAVAILABLE, MISCONFIGURED -> "Requests to the store fail (" + store.kind() + ").";
+        };
     }
 
     void reset() {

@@ -68,6 +68,8 @@ final class TierLeader {
     private final Set<String> deleted = new HashSet<>();
     private long nextSweepNanos;
     private long nextCleanupNanos;
+    /// Why this step has not rebuilt the tier. Its remedy keeps the records, so it replaces that of a later failure.
+    private @Nullable StoreException rebuildFailure;
 
     /// When a segment may next be closed for its age or size.
     long nextRollNanos;
@@ -104,6 +106,7 @@ final class TierLeader {
 
     /// @return whether more work follows soon
     boolean step(TierSettings settings, MetadataImage image) throws StoreException, IOException {
+        rebuildFailure = null;
         if (!commit.isDone()) {
             return true;
         }
@@ -186,7 +189,7 @@ final class TierLeader {
             if (!isLoss(e) || !tier.hasRecords()) {
                 throw e;
             }
-            LOG.warn("Cannot rebuild the tier partition={}: {}", partition.topicPartition(), e.getMessage());
+            rebuildFailure = e;
             return false;
         }
         if (found == null) {
@@ -217,6 +220,13 @@ final class TierLeader {
         return true;
     }
 
+    private void throwRebuildFailure() throws StoreException {
+        if (rebuildFailure != null) {
+            throw new StoreException(
+                    rebuildFailure.kind(), "Cannot rebuild the tier: " + rebuildFailure.getMessage(), rebuildFailure);
+        }
+    }
+
     private boolean predatesRestore(String name, MetadataImage image) {
         return TierNames.predatesRestore(
                 name, image.cluster().incarnation(), image.history().recovery().predecessors(), leaderEpoch);
@@ -238,6 +248,7 @@ final class TierLeader {
             return true;
         }
         if (tier.hasRecords() && !settings.deleting()) {
+            throwRebuildFailure();
             throw new StoreException(
                     failure.kind(),
                     failure.getMessage() + " Restore that object, or give up the offsets below " + tier.endOffset()
@@ -288,6 +299,7 @@ final class TierLeader {
         start = Math.max(start, LocalSegments.expiredBelow(settings.total(), all, permitted, nowMs));
         from = Math.max(from, start);
         if (from < log.localLogStartOffset()) {
+            throwRebuildFailure();
             throw new IOException(
                     "offsets " + from + " to " + (log.localLogStartOffset() - 1)
                             + " are neither local nor in the tier that the metadata knows. Move the leadership to a replica that has them, or give them up with DeleteRecords");

@@ -37,7 +37,8 @@ record TierRebuild(ObjectStore objects, String prefix, TierPointer known, List<P
     /// after a record that is readable now: the metadata may have been restored to undo its deletion.
     ///
     /// @param eligible by the name of a manifest
-    /// @throws StoreException of kind CORRUPT if the manifests contradict each other or the pointer
+    /// @throws StoreException of kind CORRUPT if the manifests contradict each other or the pointer, and NOT_FOUND
+    ///     if the pieces would start after records that the store still has
     @Nullable
     Found find(long localStart, Predicate<String> eligible) throws StoreException {
         var names = new TreeSet<String>();
@@ -56,9 +57,13 @@ record TierRebuild(ObjectStore objects, String prefix, TierPointer known, List<P
         }
         var pieces = new ArrayList<>(known.hasRecords() ? readable : List.of());
         if (pieces.isEmpty()) {
-            return start > Math.max(localStart, known.startOffset())
-                    ? null
-                    : new Found(later, Math.max(start, known.startOffset()), lastEpoch(later.getLast()));
+            if (start > Math.max(localStart, known.startOffset())) {
+                return null;
+            }
+            if (start > known.startOffset()) {
+                requireDeletedBelow(start, later, names);
+            }
+            return new Found(later, Math.max(start, known.startOffset()), lastEpoch(later.getLast()));
         }
         later.stream().filter(it -> it.endOffset() > known.endOffset()).forEach(pieces::add);
         return start > known.endOffset() ? null : new Found(pieces, known.startOffset(), lastEpoch(later.getLast()));
@@ -123,6 +128,26 @@ record TierRebuild(ObjectStore objects, String prefix, TierPointer known, List<P
         return tail(pieces, (int) present);
     }
 
+    /// An object that is missing for a moment must not cost the records before it.
+    private void requireDeletedBelow(long start, List<Piece> kept, Set<String> names) throws StoreException {
+        var others = new TreeSet<>(names);
+        kept.forEach(piece -> others.remove(Pieces.indexKey(piece.name())));
+        String suffix = Pieces.indexKey("");
+        for (String name : others) {
+            if (!name.endsWith(suffix)) {
+                continue;
+            }
+            PieceIndex piece = Pieces.index(objects, prefix + name.substring(0, name.length() - suffix.length()));
+            if (piece.baseOffset() < start && piece.endOffset() > known.startOffset()) {
+                throw new StoreException(
+                        StoreException.Kind.NOT_FOUND,
+                        "'" + prefix + "' still has records below offset " + start + ", but their manifest or one of"
+                                + " their pieces is missing. Restore that object, or give up the offsets below " + start
+                                + " with DeleteRecords.");
+            }
+        }
+    }
+
     private void requireKnownEnd(List<Piece> pieces) throws StoreException {
         for (Piece piece : pieces) {
             if (piece.endOffset() == known.endOffset() && lastEpoch(piece) == known.endEpoch()) {
@@ -132,7 +157,7 @@ record TierRebuild(ObjectStore objects, String prefix, TierPointer known, List<P
         throw new StoreException(
                 StoreException.Kind.CORRUPT,
                 "The manifests in '" + prefix + "' are of another history: no piece ends at offset " + known.endOffset()
-                        + " in leader epoch " + known.endEpoch() + ".");
+                        + " in leader epoch " + known.endEpoch() + ". Move that history's manifests out of the store.");
     }
 
     private int lastEpoch(Piece piece) throws StoreException {

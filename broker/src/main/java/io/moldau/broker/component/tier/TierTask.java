@@ -166,7 +166,10 @@ public final class TierTask implements Task {
         List<String> stalled = new ArrayList<>();
         for (Partition partition : tiered) {
             TierLeader leader = leaders.get(partition);
-            if (leader != null && leader.failedSteps.isStalled()) {
+            if (partition.tier().isElectionBlocked()) {
+                stalled.add(partition.topicPartition() + " is offline, because its replica must start at the tier's"
+                        + " end and cannot read it. Restore the object that the log names, or elect another replica.");
+            } else if (leader != null && leader.failedSteps.isStalled()) {
                 stalled.add(partition.topicPartition() + ": " + leader.failedSteps.lastCause());
             }
         }
@@ -178,9 +181,9 @@ public final class TierTask implements Task {
                 .raise(
                         Hazard.TIER_STALLED,
                         "",
-                        "Tiered storage keeps failing for " + stalled.size() + " of this broker's partitions, so their"
-                                + " local segments accumulate. Correct the cause; the broker retries, and its log has"
-                                + " the cause for each partition. " + Collections.min(stalled));
+                        "Tiered storage keeps failing for " + stalled.size() + " of this broker's partitions, so they"
+                                + " upload nothing. The broker retries, and its log has the cause for each partition. "
+                                + Collections.min(stalled));
     }
 
     /// Once in an interval: every commit in the cluster begins a round on every broker.
@@ -253,7 +256,10 @@ public final class TierTask implements Task {
             long owed = quota.waitNanos();
             try {
                 busy |= leader.step(settings, node.image());
-                leader.failedSteps.reset();
+                // A step that waits for the quota has not tried the upload.
+                if (owed == 0) {
+                    leader.failedSteps.reset();
+                }
             } catch (StoreException | IOException e) {
                 leader.failedSteps.add(e);
                 leader.nextAttemptNanos = node.time().nanoseconds() + intervalNanos;

@@ -83,6 +83,23 @@ class TierRebuildTest {
     }
 
     @Test
+    void aMissingManifestGivesUpNoRecordsThatTheStoreHas() throws Exception {
+        manifest(5, all.subList(2, 4));
+
+        assertThatThrownBy(() -> find(KNOWN, List.of(), 40)).hasMessageContaining("below 20 with DeleteRecords");
+        assertThat(find(KNOWN.startingAt(20), List.of(), 40)).isEqualTo(new Found(all.subList(2, 4), 20, 2));
+    }
+
+    @Test
+    void aMissingPieceGivesUpNoEarlierOnes() throws Exception {
+        manifest(4, all);
+        objects.delete(List.of(Pieces.recordsKey(PREFIX + all.get(2).name())));
+
+        assertThatThrownBy(() -> find(KNOWN, List.of(), 40)).hasMessageContaining("below 30 with DeleteRecords");
+        assertThat(find(KNOWN.startingAt(30), List.of(), 40)).isEqualTo(new Found(all.subList(3, 4), 30, 2));
+    }
+
+    @Test
     void aManifestWhosePiecesAreDeletedIsIgnored() throws Exception {
         manifest(4, all.subList(3, 4));
         objects.delete(Pieces.keys(PREFIX + all.getLast().name()));
