@@ -27,6 +27,7 @@ import io.moldau.wire.protocol.ApiKey;
 import io.moldau.wire.protocol.HeapRecords;
 import io.moldau.wire.record.BatchBuilder;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -106,7 +107,17 @@ class RequestCostIT {
             meter.check("produce of 100 bytes", new Limit(4.3, 4_000), number -> produce(client, 100));
             meter.check("produce of 16 KiB", new Limit(4.3, 4_000), number -> produce(client, 16 * 1024));
             meter.check("fetch of 16 KiB", new Limit(5.9, 4_000), number -> fetch(client, number, 16 * 1024));
+            loadIntoPageCache();
             meter.check("fetch of 200 KiB", new Limit(8.9, 4_000), number -> fetch(client, number, 200 * 1024));
+        }
+    }
+
+    /// The limits are for cached records. A host can reclaim idle pages, and fetches that have uncached records
+    /// ahead of them go to a reader thread.
+    private void loadIntoPageCache() throws IOException {
+        Path segment = folder.resolve("data").resolve(TOPIC + "-0").resolve("00000000000000000000.log");
+        try (var bytes = Files.newInputStream(segment)) {
+            assertThat(bytes.transferTo(OutputStream.nullOutputStream())).isPositive();
         }
     }
 
