@@ -231,10 +231,9 @@ class TieredStorageTest {
                 .all()
                 .get();
         try (var files = LiveFiles.walk(store())) {
-            storage.breakDown(files.filter(it -> it.toString().endsWith(".log"))
-                    .findFirst()
-                    .orElseThrow()
-                    .getParent());
+            files.filter(it -> it.toString().endsWith(".log"))
+                    .map(Path::getParent)
+                    .forEach(storage::breakDown);
         }
 
         write(6);
