@@ -1,8 +1,8 @@
 package io.moldau.broker.component.tier;
 
 import io.moldau.log.store.StoreException;
-/// The steps of one tier leader that have failed in a row. For one thread.
 
+/// The steps of one tier leader that have failed in a row. For one thread.
 final class FailedSteps {
     /// A single failed request is usual for an object store.
     private static final int STALLED_AT = 3;
