@@ -51,6 +51,7 @@ record TierRebuild(ObjectStore objects, String prefix, TierPointer known, List<P
         if (later.isEmpty()) {
             return null;
         }
+        later = withEarlierPieces(later, manifests, names);
         long start = startOf(later);
         if (known.hasRecords() && start < known.endOffset()) {
             requireKnownEnd(later);
@@ -96,6 +97,23 @@ record TierRebuild(ObjectStore objects, String prefix, TierPointer known, List<P
             }
         }
         return longest;
+    }
+
+    /// A manifest that ends before the local log can still list pieces that were dropped since and not deleted yet.
+    /// One that shares a piece with the others is of their history up to there.
+    private List<Piece> withEarlierPieces(List<Piece> pieces, List<String> manifests, Set<String> names)
+            throws StoreException {
+        var all = new ArrayList<>(pieces);
+        int before;
+        do {
+            before = all.size();
+            for (String name : manifests) {
+                List<Piece> listed = TierManifest.read(objects, prefix + name).pieces();
+                int shared = Math.max(0, listed.indexOf(all.getFirst()));
+                all.addAll(0, presentTail(listed.subList(0, shared), names));
+            }
+        } while (all.size() > before);
+        return all;
     }
 
     /// After an earlier restore, the leader has uploaded its local segments again under new names.

@@ -91,6 +91,15 @@ class TierRebuildTest {
     }
 
     @Test
+    void piecesThatAwaitTheirDeletionAreFoundInOverlappingManifests() throws Exception {
+        manifest(3, all.subList(0, 2));
+        manifest(4, all.subList(1, 3));
+        manifest(5, all.subList(2, 4));
+
+        assertThat(find(KNOWN, List.of(), 40)).isEqualTo(new Found(all, 0, 2));
+    }
+
+    @Test
     void aMissingPieceGivesUpNoEarlierOnes() throws Exception {
         manifest(4, all);
         objects.delete(List.of(Pieces.recordsKey(PREFIX + all.get(2).name())));
