@@ -579,6 +579,14 @@ groups:
           summary: "{{ $labels.instance }} cannot fsync the metadata log"
           description: "It confirms nothing until the disk responds. Check the disk; stop no other controller meanwhile. `/ready` has the details."
           runbook_url: "ops/docs/operations.md#moldaumetadatadiskstalled"
+      - alert: MoldauLogDirectoryStalled
+        expr: "moldau_hazards{kind=\"log_directory_stalled\"} > 0"
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has a log directory whose disk does not respond"
+          description: "Its leaders move to other in-sync replicas. Check the disk. `/ready` names the directory."
+          runbook_url: "ops/docs/operations.md#moldaulogdirectorystalled"
       - alert: MoldauNoCompleteReplica
         expr: "moldau_hazards{kind=\"no_complete_replica\"} > 0"
         for: 1m

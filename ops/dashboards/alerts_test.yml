@@ -824,6 +824,28 @@ tests:
               description: "The cause is DeleteRecords or corruption, or retention or compaction below level 9 of moldau.version."
               runbook_url: "ops/docs/operations.md#moldauqueuerecordsdeleted"
   - interval: 30s
+    name: MoldauLogDirectoryStalled
+    input_series:
+      - series: "moldau_hazards{kind=\"log_directory_stalled\",instance=\"a:9644\"}"
+        values: "0x4 1x20"
+      - series: "moldau_hazards{kind=\"log_directory_stalled\",instance=\"b:9644\"}"
+        values: "0x24"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauLogDirectoryStalled
+        exp_alerts: []
+      - eval_time: 3m
+        alertname: MoldauLogDirectoryStalled
+        exp_alerts:
+          - exp_labels:
+              severity: "critical"
+              kind: "log_directory_stalled"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 has a log directory whose disk does not respond"
+              description: "Its leaders move to other in-sync replicas. Check the disk. `/ready` names the directory."
+              runbook_url: "ops/docs/operations.md#moldaulogdirectorystalled"
+  - interval: 30s
     name: MoldauCoordinatorLoadFailed
     input_series:
       - series: "moldau_hazards{kind=\"coordinator_load_failed\",instance=\"a:9644\"}"

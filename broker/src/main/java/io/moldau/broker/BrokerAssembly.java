@@ -183,12 +183,17 @@ public final class BrokerAssembly {
     private MetadataCopy metadataCopy(DirectoryStamps stamps) {
         var file = new MetadataCopyFile(
                 node.nodeId(),
-                node.platform().storage(),
+                storage.files(),
                 List.copyOf(directories.ids().keySet()),
                 directory -> stamps.await(directory).isAtLeast(MoldauVersion.LEVEL_2),
                 node.time());
         var created = new NewReplicas(node.nodeId(), storage.logDirs(), replicas::topicSettings);
-        return new MetadataCopy(file, created::urgency, node.background());
+        // The loader must not wait for a disk that hangs. The copy is then late, as it is when its write fails.
+        return new MetadataCopy(
+                file,
+                (delta, image) ->
+                        storage.stalls().isStalling() ? MetadataCopy.Urgency.NONE : created.urgency(delta, image),
+                node.background());
     }
 
     /// Starts the background work of all components, and registers with the controller.

@@ -123,6 +123,11 @@ final class FollowerAppends {
             BufferRecords records,
             long leaderHighWatermark,
             FollowerCallback callback) {
+        if (partition.mailbox.isBlocked()) {
+            // The fetcher retries this without a warning, and continues with the other partitions.
+            callback.done(new FollowerOutcome.DiskFull());
+            return;
+        }
         if (isThrottledFollower()) {
             fetchedBytes = records.sizeInBytes();
             throttle().record(records.sizeInBytes());
@@ -177,7 +182,24 @@ final class FollowerAppends {
             callback.forcing();
             partition.diskThreads().execute(() -> runHere(step));
         } else {
-            partition.mailbox.submit(step);
+            var write = new FetchedWrite(step, callback);
+            // A high watermark alone needs no writer, unless it has to wait in the mailbox.
+            if (records.sizeInBytes() > 0 || !partition.mailbox.trySubmit(write)) {
+                partition.mailbox.write(write);
+            }
+        }
+    }
+
+    /// Its fetcher also has partitions of other directories, and continues without this one if the disk hangs.
+    private record FetchedWrite(Runnable step, FollowerCallback callback) implements Mailbox.Write {
+        @Override
+        public void run() {
+            step.run();
+        }
+
+        @Override
+        public void onBlocked() {
+            callback.forcing();
         }
     }
 

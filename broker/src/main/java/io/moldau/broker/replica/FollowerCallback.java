@@ -8,6 +8,7 @@ public interface FollowerCallback {
     void done(FollowerOutcome outcome);
 
     /// The step was taken, and what it wrote is being forced to the disk; [#done] follows when it
-    /// is. Not called where there is nothing to wait for.
+    /// is. Not called where there is nothing to wait for. While the disk hangs it is called repeatedly,
+    /// possibly even after [#done].
     default void forcing() {}
 }

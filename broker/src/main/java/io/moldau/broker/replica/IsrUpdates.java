@@ -82,7 +82,8 @@ final class IsrUpdates {
 
     void checkFollowers() {
         if (!(partition.role() instanceof Role.Leader(LeaderState known, int epoch, int leader))
-                || !known.hasFollowers()) {
+                || !known.hasFollowers()
+                || partition.mailbox.isBlocked()) {
             return;
         }
         partition.mailbox.submit(() -> {
@@ -99,6 +100,11 @@ final class IsrUpdates {
 
     /// [#checkFollowers], after which the partition is in the set only while it needs further checks.
     void checkFollowers(Set<TopicPartition> unsettled) {
+        if (partition.mailbox.isBlocked()) {
+            // Checks would pile up behind the write that hangs.
+            unsettled.add(partition.topicPartition());
+            return;
+        }
         checkFollowers();
         partition.mailbox.submit(() -> {
             if (partition.role() instanceof Role.Leader leader

@@ -4,6 +4,7 @@ import io.moldau.broker.replica.Partition.QueuedAppend;
 import io.moldau.broker.replica.Partition.Role;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.TopicPartition;
 import io.moldau.log.AppendOutcome;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.append.Rejection;
@@ -14,6 +15,7 @@ import io.moldau.wire.protocol.BufferRecords;
 import io.moldau.wire.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +33,7 @@ final class LeaderAppends {
     }
 
     void appendAsLeader(BufferRecords records, AppendTerms terms, AppendCallback callback) {
-        if (partition.mailbox.tryEnter()) {
+        if (partition.mailbox.tryEnterToWrite()) {
             AppendOutcome outcome;
             long committed = partition.highWatermark();
             int leaderEpoch = partition.role().leaderEpoch();
@@ -45,7 +47,29 @@ final class LeaderAppends {
             return;
         }
         records.retain();
-        partition.mailbox.submit(() -> {
+        partition.mailbox.write(new WaitingAppend(records, terms, callback));
+    }
+
+    /// Runs or is rejected, whichever comes first.
+    private final class WaitingAppend implements Mailbox.Write {
+        private final BufferRecords records;
+        private final AppendTerms terms;
+        private final AppendCallback callback;
+        private final long producerId;
+        private final AtomicBoolean taken = new AtomicBoolean();
+
+        WaitingAppend(BufferRecords records, AppendTerms terms, AppendCallback callback) {
+            this.records = records;
+            this.terms = terms;
+            this.callback = callback;
+            this.producerId = producerId(records.buffer());
+        }
+
+        @Override
+        public void run() {
+            if (!taken.compareAndSet(false, true)) {
+                return;
+            }
             try {
                 int size = records.sizeInBytes();
                 long before = partition.highWatermark();
@@ -56,7 +80,39 @@ final class LeaderAppends {
                 // Not before the callback, which may retain them for another try.
                 records.release();
             }
-        });
+        }
+
+        /// A client's records hold request memory that all connections share. A coordinator relies on their order.
+        @Override
+        public void onBlocked() {
+            if (!terms.origin().isClient() || taken.get()) {
+                return;
+            }
+            if (producerId != RecordBatch.NO_PRODUCER_ID) {
+                // First, or the producer's next batch could pass this one when the disk responds.
+                partition
+                        .services
+                        .withoutReplica()
+                        .refused(
+                                producerId,
+                                Errors.KAFKA_STORAGE_ERROR,
+                                partition.services.time().nanoseconds());
+            }
+            if (taken.compareAndSet(false, true)) {
+                try {
+                    partition.traffic().produceFailed();
+                    callback.appended(
+                            rejected(Errors.KAFKA_STORAGE_ERROR, blocked(partition.topicPartition())),
+                            partition.role().leaderEpoch());
+                } finally {
+                    records.release();
+                }
+            }
+        }
+    }
+
+    static String blocked(TopicPartition partition) {
+        return "the disk of " + partition + " on this broker does not respond; see 'moldau doctor'";
     }
 
     AppendOutcome refuse(BufferRecords records, Rejection rejection) {
@@ -76,7 +132,7 @@ final class LeaderAppends {
     }
 
     void appendQueued(Supplier<@Nullable QueuedAppend> next) {
-        partition.mailbox.submit(() -> {
+        partition.mailbox.write(() -> {
             for (QueuedAppend it = next.get(); it != null; it = next.get()) {
                 int size = it.records().sizeInBytes();
                 long before = partition.highWatermark();

@@ -19,9 +19,12 @@ import io.moldau.metadata.image.TierPointer;
 import io.moldau.metadata.partition.LeaderRecoveryState;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.wire.protocol.BufferRecords;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -58,6 +61,7 @@ public final class Partition {
     /// @param onStorageFailure told when the disk under a partition's log failed
     /// @param withoutReplica producers that came before this node had the partition they wanted
     /// @param balanceThrottle of what is fetched for replicas that the balancer is adding
+    /// @param writers by log directory; empty if there is only one
     record Services(
             int localId,
             Time time,
@@ -68,7 +72,8 @@ public final class Partition {
             ReplicaMetrics metrics,
             RefusedProducers withoutReplica,
             ReplicationThrottle balanceThrottle,
-            AtomicReference<RemoteLog> remote) {}
+            AtomicReference<RemoteLog> remote,
+            Map<Path, DirectoryWriters> writers) {}
 
     private static final PartitionWatcher[] NO_WATCHERS = {};
 
@@ -123,7 +128,11 @@ public final class Partition {
         this.settings = settings;
         this.services = services;
         this.traffic = services.metrics().topic(id.topic());
-        this.mailbox = new Mailbox(services.faults());
+        this.mailbox = new Mailbox(
+                services.faults(),
+                services.writers().isEmpty()
+                        ? null
+                        : () -> Objects.requireNonNull(services.writers().get(log.logDir())));
         log.deferFlushes();
         LogView view = log.view();
         this.highWatermark = Math.clamp(log.highWatermark(), view.logStartOffset(), view.logEndOffset());

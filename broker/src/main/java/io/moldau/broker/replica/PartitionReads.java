@@ -74,7 +74,7 @@ final class PartitionReads {
             boolean onlyFromLeader,
             ReadMode mode) {
         Role now = partition.role();
-        Errors refused = checkReader(now, currentLeaderEpoch, onlyFromLeader);
+        Errors refused = unlessBlocked(checkReader(now, currentLeaderEpoch, onlyFromLeader));
         if (refused != Errors.NONE) {
             return new PartitionRead.Failed(refused, now.leaderId(), now.leaderEpoch());
         }
@@ -91,7 +91,7 @@ final class PartitionReads {
 
     PartitionRead readAsFollower(FollowerFetch fetch, int maxBytes, boolean atLeastOne) {
         Role now = partition.role();
-        Errors refused = checkLeader(now, fetch.currentLeaderEpoch());
+        Errors refused = unlessBlocked(checkLeader(now, fetch.currentLeaderEpoch()));
         if (refused == Errors.NONE) {
             refused = now instanceof Role.Leader leader
                     ? partition.isr.checkFollower(leader.state(), fetch)
@@ -284,6 +284,11 @@ final class PartitionReads {
             case ReadOutcome.Slice(LogSlice slice) -> slice;
             case ReadOutcome.OutOfRange ignored -> null;
         };
+    }
+
+    /// The read could hang too, and a new role may be waiting behind the write that does.
+    private Errors unlessBlocked(Errors otherwise) {
+        return partition.mailbox.isBlocked() ? Errors.KAFKA_STORAGE_ERROR : otherwise;
     }
 
     private Errors checkReader(Role now, int currentLeaderEpoch, boolean onlyFromLeader) {

@@ -132,7 +132,8 @@ public final class PartitionRegistry implements AutoCloseable {
                 new RefusedProducers(),
                 // Short samples, so that a copy is spread over each second.
                 new ReplicationThrottle(time::nanoseconds, 50, TimeUnit.MILLISECONDS.toNanos(100)),
-                new AtomicReference<>());
+                new AtomicReference<>(),
+                new ConcurrentHashMap<>());
         this.removals = new LogRemovals(Runnable::run, faults);
         logs.onOffline(this::directoryFailed);
     }
@@ -141,6 +142,25 @@ public final class PartitionRegistry implements AutoCloseable {
     /// To be called before any metadata is published.
     public void removeLogsOn(Executor background) {
         removals = new LogRemovals(background, services.faults());
+    }
+
+    /// With several log directories, each gets threads of its own for appends. To be called before any metadata is
+    /// published.
+    public void writeOn(Supplier<Executor> newThreads) {
+        if (logs.directories().size() > 1) {
+            logs.directories().forEach(it -> services.writers().put(it.path(), new DirectoryWriters(newThreads.get())));
+        }
+    }
+
+    /// Writes hang in these directories and no others. Their partitions reject requests, those that wait included.
+    /// To be repeated while any does, since a request may be on its way in.
+    public void setBlocked(Set<Path> directories) {
+        services.writers().forEach((directory, writers) -> writers.setBlocked(directories.contains(directory)));
+        for (Partition partition : directories.isEmpty() ? List.<Partition>of() : onlinePartitions()) {
+            if (partition.mailbox.isBlocked()) {
+                partition.mailbox.notifyBlocked();
+            }
+        }
     }
 
     /// To be called before any metadata is published.
@@ -205,6 +225,9 @@ public final class PartitionRegistry implements AutoCloseable {
     /// @throws ApiException with that error
     public Partition online(TopicPartition partition) {
         return switch (get(partition)) {
+            case HostedPartition.Online(Partition it)
+            when it.mailbox.isBlocked() ->
+                throw new ApiException(Errors.KAFKA_STORAGE_ERROR, LeaderAppends.blocked(partition));
             case HostedPartition.Online(Partition it) -> it;
             case HostedPartition.Offline(String reason) ->
                 throw new ApiException(

@@ -3,10 +3,12 @@ package io.moldau.broker.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.common.FaultHandler;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class MailboxTest {
@@ -32,6 +34,58 @@ class MailboxTest {
         assertThat(ran).containsExactly("left");
         assertThat(mailbox.tryEnter()).isTrue();
         mailbox.exit();
+    }
+
+    @Test
+    void aWriteAndTheTasksBehindItRunOnAWriter() {
+        var ran = new ArrayList<String>();
+        var pool = new ArrayDeque<Runnable>();
+        var writers = new DirectoryWriters(pool::add);
+        var ofDisk = new Mailbox(faults, () -> writers);
+        assertThat(ofDisk.tryEnter()).isTrue();
+        ofDisk.submit(() -> ran.add("before"));
+        ofDisk.write(() -> ran.add("write"));
+        ofDisk.exit();
+        ofDisk.submit(() -> ran.add("after"));
+        assertThat(ran).containsExactly("before");
+
+        pool.remove().run();
+
+        ofDisk.submit(() -> ran.add("at once"));
+        assertThat(ran).containsExactly("before", "write", "after", "at once");
+    }
+
+    @Test
+    void whileTheDiskHangsEveryTaskIsLeftToAWriter() {
+        var ran = new ArrayList<String>();
+        var pool = new ArrayDeque<Runnable>();
+        var writers = new DirectoryWriters(pool::add);
+        var ofDisk = new Mailbox(faults, () -> writers);
+        writers.setBlocked(true);
+
+        assertThat(ofDisk.tryEnter()).isFalse();
+        ofDisk.submit(() -> ran.add("election"));
+        assertThat(ran).isEmpty();
+
+        pool.remove().run();
+        assertThat(ran).containsExactly("election");
+    }
+
+    @Test
+    void aBusyMailboxGivesOthersATurnOnTheWriter() {
+        var ran = new ArrayList<Integer>();
+        var pool = new ArrayDeque<Runnable>();
+        var writers = new DirectoryWriters(pool::add);
+        var busy = new Mailbox(faults, () -> writers);
+        IntStream.range(0, 100).forEach(i -> busy.write(() -> ran.add(i)));
+        new Mailbox(faults, () -> writers).write(() -> ran.add(-1));
+
+        while (!pool.isEmpty()) {
+            pool.remove().run();
+        }
+
+        assertThat(ran).hasSize(101).endsWith(99);
+        assertThat(ran.stream().filter(it -> it >= 0).toList()).isSorted();
     }
 
     @Test

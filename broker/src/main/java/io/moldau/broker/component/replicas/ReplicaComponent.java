@@ -52,6 +52,9 @@ import io.moldau.metadata.image.publisher.MetadataPublisher;
 import io.moldau.wire.message.AlterReplicaLogDirsRequestData;
 import io.moldau.wire.message.DescribeLogDirsRequestData;
 import io.moldau.wire.protocol.ApiKey;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -89,7 +92,7 @@ public final class ReplicaComponent implements Component {
         Platform platform = node.platform();
         LongSupplier brokerEpoch = storage.registrar()::brokerEpoch;
         this.hungUp = new HungUpBrokers(node::image, node.time());
-        this.kept = new KeptRecords(logs, platform.storage(), node.hazards());
+        this.kept = new KeptRecords(logs, storage.files(), node.hazards());
         this.isrChanges = new AlterPartitionSender(
                 config.nodeId(),
                 brokerEpoch,
@@ -126,6 +129,10 @@ public final class ReplicaComponent implements Component {
                         kept),
                 metrics);
         partitions.removeLogsOn(node.tasks().awaited());
+        int writers = Math.max(2, Runtime.getRuntime().availableProcessors());
+        partitions.writeOn(() -> node.tasks().pool("log-writer", writers));
+        Executor stallThread = node.tasks().pool("disk-stall", 1);
+        storage.stalls().addListener((_, blocked) -> stallThread.execute(() -> onStall(blocked)));
         this.assignments = new DirectoryAssignments(
                 partitions,
                 storage.directoryIds(),
@@ -289,6 +296,12 @@ public final class ReplicaComponent implements Component {
     /// @param gate what the publishers are behind
     public void renewLogs(RecoveryGate gate) {
         renewal = new LogRenewal(logs, partitions, assignments, gate, kept, node.hazards(), node.time());
+    }
+
+    private void onStall(Set<Path> blocked) {
+        partitions.setBlocked(blocked);
+        // The maintenance thread, which does this otherwise, may be waiting for that disk.
+        partitions.checkUnsettledFollowers();
     }
 
     /// Has followers that lag too long proposed to leave the ISR, and looks after replicas without a usable log.

@@ -19,6 +19,8 @@ import io.moldau.common.memory.MemoryUse;
 import io.moldau.log.LogMetrics;
 import io.moldau.log.dir.LogDirState;
 import io.moldau.log.dir.LogDirs;
+import io.moldau.log.storage.LogStorage;
+import io.moldau.log.storage.WatchedStorage;
 import io.moldau.metadata.message.RegisterBrokerRequest;
 import io.moldau.metadata.record.FeatureRange;
 import io.moldau.metadata.record.MetadataRecords;
@@ -44,10 +46,16 @@ public final class StorageComponent implements Component {
 
     private final Supplier<List<Endpoint>> listeners;
     private final BooleanSupplier stopping;
+    private final WatchedStorage files;
+    private final StallWatch stalls;
     private final LogDirs logDirs;
     private final DirectoryEvidence evidence;
     private final BrokerRegistrar registrar;
     private final FailureReports failureReports;
+
+    // Guarded by this.
+    private Set<Path> full = Set.of();
+    private Set<Path> stalled = Set.of();
 
     /// Opens the logs. The broker registers when [#registrar] is started.
     ///
@@ -70,10 +78,17 @@ public final class StorageComponent implements Component {
         this.listeners = listeners;
         this.stopping = stopping;
         Platform platform = node.platform();
+        List<Path> paths = config.logDirs().stream()
+                .map(path -> path.toAbsolutePath().normalize())
+                .toList();
+        this.files = new WatchedStorage(platform.storage(), paths);
+        this.stalls = node.closings()
+                .opened("disk stall monitor", new StallWatch(files, paths, node.hazards(), node.time(), node.timer()));
+        stalls.start();
         this.logDirs = LogDirs.openAtOnce(
                 config.logDirs(),
                 directories.failures(),
-                platform.storage(),
+                files,
                 node.time(),
                 node.settings()
                         .logDirs(
@@ -107,7 +122,17 @@ public final class StorageComponent implements Component {
                 .thenAccept(reason -> node.faults().handle("broker registration", new StartException(reason)));
         node.closings().add("logs", this::closeLogs);
         spaces.watch(logDirs.spaces(), logDirs::logs, this::directoriesFull);
+        stalls.addListener((now, _) -> directoriesStalled(now));
         logDirs.onOffline(failed -> directoryFailed(failed.path()));
+    }
+
+    /// For files in the log directories, whose calls [#stalls] watches.
+    public LogStorage files() {
+        return files;
+    }
+
+    public StallWatch stalls() {
+        return stalls;
     }
 
     public LogDirs logDirs() {
@@ -200,9 +225,20 @@ public final class StorageComponent implements Component {
         }
     }
 
-    private void directoriesFull(Set<Path> full) {
+    private synchronized void directoriesFull(Set<Path> now) {
+        full = now;
+        reportUnwritable();
+    }
+
+    private synchronized void directoriesStalled(Set<Path> now) {
+        stalled = now;
+        reportUnwritable();
+    }
+
+    /// A stalled directory is reported as full, for which controllers of every release move its leaders away.
+    private void reportUnwritable() {
         registrar.full(directoryIds.entrySet().stream()
-                .filter(directory -> full.contains(directory.getKey()))
+                .filter(directory -> full.contains(directory.getKey()) || stalled.contains(directory.getKey()))
                 .map(Map.Entry::getValue)
                 .toList());
     }

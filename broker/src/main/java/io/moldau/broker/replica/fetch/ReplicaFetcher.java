@@ -712,6 +712,7 @@ final class ReplicaFetcher {
         private final long highWatermark;
         private final long logStartOffset;
         private boolean isForcing;
+        private boolean isDone;
 
         Appending(Followed it, FetcherState asked, int size, long highWatermark, long logStartOffset) {
             this.it = it;
@@ -724,7 +725,7 @@ final class ReplicaFetcher {
         @Override
         public void forcing() {
             mailbox.submit(() -> {
-                if (!isForcing) {
+                if (!isForcing && !isDone) {
                     isForcing = true;
                     appending--;
                     forcing++;
@@ -737,6 +738,7 @@ final class ReplicaFetcher {
         @Override
         public void done(FollowerOutcome outcome) {
             mailbox.submit(() -> {
+                isDone = true;
                 if (isForcing) {
                     if (--forcing == 0) {
                         // It would wake two threads for nothing. If it has another reason, go() sets it again.

@@ -55,7 +55,9 @@ public enum Hazard {
     /// The leader of a tiered partition fails again and again, so it uploads and deletes nothing.
     TIER_STALLED(false),
     /// A partition of a coordinator's topic cannot be loaded, so its groups or transactions are not served.
-    COORDINATOR_LOAD_FAILED(false);
+    COORDINATOR_LOAD_FAILED(false),
+    /// A write, read or fsync in a log directory does not return.
+    LOG_DIRECTORY_STALLED(true);
 
     /// A node describes each raised hazard as a read-only broker setting, `moldau.hazard.KIND.N`, so that a client
     /// finds the hazards of all brokers without knowing their admin listeners.

@@ -1,0 +1,105 @@
+package io.moldau.broker.component.storage;
+
+import io.moldau.common.hazard.Hazard;
+import io.moldau.common.hazard.Hazards;
+import io.moldau.common.time.Time;
+import io.moldau.common.time.Timer;
+import io.moldau.log.storage.WatchedStorage;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+
+/// Finds the log directories whose disk hangs. Runs on the timer, because any thread that uses a disk may be the one
+/// that hangs. A stall ends by itself when the call returns.
+public final class StallWatch implements AutoCloseable {
+
+    static final int BLOCKED_SECONDS = 10;
+
+    /// An overloaded disk can take many seconds for an fsync, and still accepts writes meanwhile.
+    static final int SLOW_SECONDS = 60;
+
+    /// Called each second during a stall, and once after it. Must not wait.
+    @FunctionalInterface
+    public interface Listener {
+        /// @param stalled the directories where any call hangs
+        /// @param blocked those of them where a write does
+        void onStall(Set<Path> stalled, Set<Path> blocked);
+    }
+
+    private final WatchedStorage storage;
+    private final List<Path> directories;
+    private final Hazards hazards;
+    private final Time time;
+    private final Timer timer;
+    private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+    private volatile boolean stalling;
+    private volatile boolean closed;
+
+    StallWatch(WatchedStorage storage, List<Path> directories, Hazards hazards, Time time, Timer timer) {
+        this.storage = storage;
+        this.directories = directories;
+        this.hazards = hazards;
+        this.time = time;
+        this.timer = timer;
+    }
+
+    public void addListener(Listener listener) {
+        listeners.add(listener);
+    }
+
+    /// Whether any directory is stalled. Any thread.
+    public boolean isStalling() {
+        return stalling;
+    }
+
+    void start() {
+        timer.schedule(time.nanoseconds() + TimeUnit.SECONDS.toNanos(1), () -> {
+            if (!closed) {
+                start();
+                tick();
+            }
+        });
+    }
+
+    private void tick() {
+        var texts = new HashMap<String, String>();
+        var stalled = new HashSet<Path>();
+        var blocked = new HashSet<Path>();
+        for (Path directory : directories) {
+            WatchedStorage.Calls calls = storage.callsOf(directory);
+            boolean isBlocked = calls.quick().tick() >= BLOCKED_SECONDS;
+            boolean isSlow = calls.slow().tick() >= SLOW_SECONDS;
+            if (isBlocked) {
+                blocked.add(directory);
+            }
+            if (isBlocked || isSlow) {
+                stalled.add(directory);
+                texts.put(directory.toString(), describe(directory, isBlocked));
+            }
+        }
+        if (stalling || !stalled.isEmpty()) {
+            stalling = !stalled.isEmpty();
+            hazards.replace(Hazard.LOG_DIRECTORY_STALLED, texts);
+            listeners.forEach(listener -> listener.onStall(stalled, blocked));
+        }
+    }
+
+    private String describe(Path directory, boolean blocked) {
+        return (blocked
+                        ? "A write or file operation in " + directory + " has not returned for " + BLOCKED_SECONDS
+                        : "An fsync, read or deletion in " + directory + " has not returned for " + SLOW_SECONDS)
+                + " s. Other in-sync replicas take over its leaders, and partitions without one can be unavailable."
+                + " Retention, compaction and tiering can pause on this whole broker. Check the disk and the kernel"
+                + " log. The directory is used again when the disk responds. If it does not, stop the broker"
+                + (directories.size() > 1 ? ", and start it without that directory in log.dirs." : ".");
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+    }
+}

@@ -1,0 +1,159 @@
+package io.moldau.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.common.TopicPartition;
+import io.moldau.common.hazard.Hazard;
+import io.moldau.log.storage.LogFile;
+import io.moldau.log.storage.LogStorage;
+import io.moldau.log.storage.NioLogStorage;
+import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Writes hang in one of the two log directories of broker 2.
+@RunsIn(Part.CI)
+class StalledDiskTest {
+    /// Each has partition 0 on the disk that hangs, and partition 1 on the other.
+    private static final Map<String, List<Integer>> TOPICS =
+            Map.of("alone", List.of(2), "led", List.of(2, 1), "followed", List.of(1, 2));
+
+    private final Set<String> waitingThreads = ConcurrentHashMap.newKeySet();
+    private volatile CountDownLatch gate = new CountDownLatch(0);
+
+    @TempDir
+    private Path data;
+
+    @Test
+    void theOtherDirectoryIsServedAndLeadersMoveUntilTheDiskResponds() throws Exception {
+        try (var cluster = start();
+                var toAlone = producer(cluster);
+                var toLed = producer(cluster);
+                var other = producer(cluster)) {
+            for (String topic : TOPICS.keySet()) {
+                send(other, topic, 0).get();
+            }
+            var waiting = new ArrayList<Future<RecordMetadata>>();
+            gate = new CountDownLatch(1);
+            try {
+                for (int i = 0; i < 5; i++) {
+                    waiting.add(send(toAlone, "alone", 0));
+                }
+                var _ = send(toLed, "led", 0);
+                var followed = send(other, "followed", 0);
+                Await.until("a write that hangs", () -> waitingThreads.stream().anyMatch(it -> it.contains("writer")));
+
+                send(other, "alone", 1).get(1, TimeUnit.MINUTES);
+                Await.until("the hazard", () -> cluster.hazards(2).count(Hazard.LOG_DIRECTORY_STALLED) == 1);
+                Await.until("the new leader", () -> partition(cluster, "led", 0).leader() == 1);
+                followed.get(1, TimeUnit.MINUTES);
+                for (String topic : List.of("led", "followed")) {
+                    send(other, topic, 0).get(1, TimeUnit.MINUTES);
+                    send(other, topic, 1).get(1, TimeUnit.MINUTES);
+                    assertThat(partition(cluster, topic, 1).isr()).hasSize(2);
+                }
+                assertThat(cluster.hazards(2).blocksReadiness()).isTrue();
+                assertThat(waiting).noneMatch(Future::isDone);
+            } finally {
+                gate.countDown();
+            }
+
+            var offsets = new ArrayList<Long>();
+            for (Future<RecordMetadata> record : waiting) {
+                offsets.add(record.get(1, TimeUnit.MINUTES).offset());
+            }
+            assertThat(offsets).isEqualTo(LongStream.rangeClosed(1, 5).boxed().toList());
+            Await.until("no hazard", () -> cluster.hazards(2).count(Hazard.LOG_DIRECTORY_STALLED) == 0);
+            for (String topic : List.of("led", "followed")) {
+                Await.until(
+                        "the ISR of " + topic,
+                        () -> partition(cluster, topic, 0).isr().size() == 2);
+            }
+        }
+    }
+
+    private TestCluster start() throws Exception {
+        List<Path> directories = List.of(data.resolve("sick"), data.resolve("healthy"));
+        var cluster = TestCluster.combined(data, 1)
+                .addBroker(2)
+                .set(2, "log.dirs", directories.getFirst() + "," + directories.getLast())
+                .storage(2, hanging(LogStorage.class, new NioLogStorage()))
+                .start();
+        var topics = new ArrayList<NewTopic>();
+        TOPICS.forEach((name, replicas) -> {
+            var assignment = new HashMap<Integer, List<Integer>>();
+            IntStream.range(0, 2).forEach(index -> {
+                cluster.node(2).logDirs().prefer(new TopicPartition(name, index), directories.get(index));
+                assignment.put(index, replicas);
+            });
+            topics.add(new NewTopic(name, assignment).configs(Map.of("min.insync.replicas", "1")));
+        });
+        try (var admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()))) {
+            admin.createTopics(topics).all().get();
+        }
+        return cluster;
+    }
+
+    private <T> T hanging(Class<T> type, T real) {
+        InvocationHandler handler = (proxy, method, arguments) -> {
+            if (method.getName().equals("replace")) {
+                return InvocationHandler.invokeDefault(proxy, method, arguments);
+            }
+            if (real instanceof LogFile file
+                    && method.getName().equals("write")
+                    && file.path().startsWith(data.resolve("sick"))
+                    && gate.getCount() > 0) {
+                waitingThreads.add(Thread.currentThread().getName());
+                gate.await();
+            }
+            try {
+                Object result = method.invoke(real, arguments);
+                return result instanceof LogFile file ? hanging(LogFile.class, file) : result;
+            } catch (InvocationTargetException e) {
+                throw Objects.requireNonNull(e.getCause());
+            }
+        };
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+    }
+
+    /// Each record is a batch and a request of its own.
+    private static KafkaProducer<String, String> producer(TestCluster cluster) {
+        Map<String, Object> settings =
+                Map.of("bootstrap.servers", cluster.bootstrapServers(), "batch.size", 0, "linger.ms", 0);
+        return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+    }
+
+    private static Future<RecordMetadata> send(KafkaProducer<String, String> producer, String topic, int index) {
+        return producer.send(new ProducerRecord<>(topic, index, "key", "value"));
+    }
+
+    private static PartitionRegistration partition(TestCluster cluster, String topic, int index) {
+        return Objects.requireNonNull(
+                cluster.node(1).metadata().image().topics().partition(new TopicPartition(topic, index)));
+    }
+}
