@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -130,6 +131,30 @@ class QueueRetentionTest {
 
             Partition jobs = partition(it, 1, "jobs");
             Await.until("the hazard", () -> held(it, 1).contains("jobs") || isReduced(jobs));
+            assertThat(jobs.logStartOffset()).isZero();
+        }
+    }
+
+    /// No hold is in memory, and only the coordinator that is down knows of the delayed jobs.
+    @Test
+    void aFormerQueueWaitsForItsCoordinatorWithoutALimit(@TempDir Path directory) throws Exception {
+        try (var it = new QueueCluster(directory, 1)) {
+            it.nodes.addBroker(2).start();
+            it.admin
+                    .createTopics(List.of(new NewTopic("__share_group_state", Map.of(0, List.of(2)))))
+                    .all()
+                    .get();
+            it.create("jobs", List.of(1), Map.of(HEADERS, "true"));
+            it.begin("jobs");
+            it.send("jobs", 0, JOBS, JOB_BYTES, Map.of(DELIVER_AT, System.currentTimeMillis() + 3_600_000));
+            it.unset(TOPIC, "jobs", HEADERS);
+            it.nodes.stop(2);
+
+            it.set(TOPIC, "jobs", "retention.bytes", "1");
+
+            // A topic that never had the setting raises no hazard, and loses its records after two minutes.
+            Partition jobs = partition(it, 1, "jobs");
+            Await.until("the hazard", () -> held(it, 1).contains("") || isReduced(jobs));
             assertThat(jobs.logStartOffset()).isZero();
         }
     }

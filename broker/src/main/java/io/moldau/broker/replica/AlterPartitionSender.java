@@ -16,10 +16,12 @@ import io.moldau.metadata.message.AlterPartitionRequest.TopicIsr;
 import io.moldau.metadata.message.AlterPartitionResponse;
 import io.moldau.metadata.message.AlterPartitionResponse.PartitionState;
 import io.moldau.metadata.message.AlterPartitionResponse.TopicState;
+import io.moldau.metadata.partition.AbsentReplica;
 import io.moldau.metadata.record.LeaderRecoveryState;
 import io.moldau.metadata.record.MetadataRecords;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -134,6 +136,9 @@ public final class AlterPartitionSender implements IsrProposals {
                     .setLeaderEpoch(proposal.leaderEpoch())
                     .setPartitionEpoch(proposal.partitionEpoch())
                     .setLeaderRecoveryState(LeaderRecoveryState.RECOVERED);
+            if (proposal.absent() instanceof List<AbsentReplica> absent) {
+                partition.setAbsent(AbsentReplica.toRecords(absent));
+            }
             for (Member member : proposal.isr()) {
                 partition.addNewIsr(IsrMember.newBuilder()
                         .setBrokerId(member.brokerId())

@@ -1,5 +1,6 @@
 package io.moldau.broker.replica;
 
+import io.moldau.common.MoldauVersion;
 import io.moldau.common.TopicPartition;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.MetadataImage;
@@ -50,6 +51,24 @@ public record FollowerBrokers(Supplier<MetadataImage> image) implements LeaderSt
         @Override
         public boolean isUp(int brokerId) {
             return brokers.isUp(brokerId);
+        }
+
+        @Override
+        public long absenceDelayNanos(int brokerId) {
+            MetadataImage now = brokers.image().get();
+            PartitionRegistration registration = now.topics().partition(partition);
+            if (registration == null || !now.features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_12)) {
+                return AbsentFollowers.NEVER;
+            }
+            BrokerRegistration broker = now.cluster().broker(brokerId);
+            if (broker == null || broker.fenced()) {
+                return broker != null && broker.inControlledShutdown()
+                        ? AbsentFollowers.LONG_DELAY_NANOS
+                        : AbsentFollowers.SHORT_DELAY_NANOS;
+            }
+            return now.cluster().hasOnlineDirectory(brokerId, registration.directory(brokerId))
+                    ? AbsentFollowers.NEVER
+                    : AbsentFollowers.SHORT_DELAY_NANOS;
         }
 
         @Override

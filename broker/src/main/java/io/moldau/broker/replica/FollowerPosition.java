@@ -26,6 +26,16 @@ public final class FollowerPosition {
     /// Whether the high watermark waits for it; kept by [LeaderState].
     boolean counts;
 
+    // Kept by AbsentFollowers.
+    /// Whether its broker or its directory was down at the last check.
+    boolean down;
+
+    /// While it is down: when it is listed as absent.
+    long absentAtNanos;
+
+    /// Whether it has fetched since it was listed.
+    boolean returned;
+
     private FollowerPosition(int brokerId, long lastFetchNanos, long lastCaughtUpNanos) {
         this.brokerId = brokerId;
         this.lastFetchNanos = lastFetchNanos;

@@ -4,6 +4,8 @@ import io.moldau.broker.replica.Partition.FollowerFetch;
 import io.moldau.broker.replica.Partition.Role;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
+import io.moldau.log.LogView;
+import io.moldau.log.PartitionLog;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +65,9 @@ final class IsrUpdates {
             }
             partition.completeLowWaits();
             propose(now.proposeExpansion(fetch.brokerId(), eligibility));
+            if (now.withholds(fetch.brokerId())) {
+                proposeAbsence(now);
+            }
         });
     }
 
@@ -71,6 +76,20 @@ final class IsrUpdates {
         Replication replication = partition.services.replication();
         propose(state.proposeAnyExpansion(
                 partition.services.time().nanoseconds(), replication.maxLagNanos(), eligibility));
+    }
+
+    /// Inside the mailbox.
+    private void proposeAbsence(LeaderState state) {
+        propose(state.proposeAbsence(partition.services.time().nanoseconds(), eligibility, this::lastRecordEpoch));
+    }
+
+    /// Reads no file. The latest epoch may have no records, which only makes an election more cautious.
+    private int lastRecordEpoch() {
+        PartitionLog log = partition.log();
+        LogView view = log.view();
+        return view.logStartOffset() == view.logEndOffset()
+                ? -1
+                : log.lastRecordEpoch().orElse(view.latestEpoch());
     }
 
     /// Inside the mailbox.
@@ -94,6 +113,7 @@ final class IsrUpdates {
                 partition.completeLowWaits();
                 propose(state.proposeShrink(nanos, replication.maxLagNanos(), eligibility));
                 proposeExpansion(state);
+                proposeAbsence(state);
             }
         });
     }

@@ -1,11 +1,13 @@
 package io.moldau.broker.replica;
 
 import io.moldau.common.TopicPartition;
+import io.moldau.metadata.partition.AbsentReplica;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// What the leader of a partition knows in one leader epoch: its own end, its followers' positions, who
@@ -26,7 +28,17 @@ public final class LeaderState {
     public record Member(int brokerId, long brokerEpoch) {}
 
     /// What to ask of the controller: this ISR instead of the one of `partitionEpoch`.
-    public record IsrProposal(List<Member> isr, int leaderEpoch, int partitionEpoch) {
+    ///
+    /// @param absent null if the list is to stay as it is
+    public record IsrProposal(
+            List<Member> isr,
+            int leaderEpoch,
+            int partitionEpoch,
+            @Nullable List<AbsentReplica> absent) {
+
+        public IsrProposal(List<Member> isr, int leaderEpoch, int partitionEpoch) {
+            this(isr, leaderEpoch, partitionEpoch, null);
+        }
 
         public List<Integer> brokerIds() {
             return isr.stream().map(Member::brokerId).toList();
@@ -53,6 +65,11 @@ public final class LeaderState {
             return maxLagNanos;
         }
 
+        /// For how long the follower has to be down before it is listed as absent; negative if it is not down.
+        default long absenceDelayNanos(int brokerId) {
+            return AbsentFollowers.NEVER;
+        }
+
         /// The same of those who follow this partition.
         default Eligibility of(TopicPartition partition) {
             return this;
@@ -76,6 +93,7 @@ public final class LeaderState {
     private volatile FollowerPosition[] positions = {};
     /// Followers outside the ISR that have caught up.
     private final TreeSet<Integer> joining = new TreeSet<>();
+    private final AbsentFollowers absent = new AbsentFollowers();
     /// Never changed, only replaced; read without the mailbox.
     private volatile TreeSet<Integer> isr;
 
@@ -188,6 +206,11 @@ public final class LeaderState {
         return !compared && !isInSync(brokerId);
     }
 
+    /// Whether the follower is listed as absent, or may be, and so must get no records. Any thread.
+    boolean withholds(int brokerId) {
+        return absent.withholds(brokerId);
+    }
+
     public boolean isFollower(int brokerId) {
         return followers.containsKey(brokerId);
     }
@@ -259,7 +282,9 @@ public final class LeaderState {
             return highWatermark;
         }
         position.fetched(offset, startOffset, brokerEpoch, logEndOffset, nowNanos);
+        absent.onFetch(position, nowNanos);
         if (!isr.contains(brokerId)
+                && !withholds(brokerId)
                 && position.isProven()
                 && position.isCaughtUp(logEndOffset, nowNanos, eligibility.lagLimitNanos(brokerId, maxLagNanos))
                 && eligibility.isEligible(brokerId, brokerEpoch)) {
@@ -288,7 +313,7 @@ public final class LeaderState {
     /// should join; null if that does not hold, it is not eligible, or a proposal is open.
     public @Nullable IsrProposal proposeExpansion(int brokerId, Eligibility eligibility) {
         FollowerPosition position = followers.get(brokerId);
-        if (proposed != null || isr.contains(brokerId) || position == null) {
+        if (proposed != null || isr.contains(brokerId) || position == null || withholds(brokerId)) {
             return null;
         }
         if (position.logEndOffset() < highWatermark
@@ -333,6 +358,33 @@ public final class LeaderState {
                     && !position.isCaughtUp(logEndOffset, nowNanos, eligibility.lagLimitNanos(member, maxLagNanos));
         });
         return wanted.size() == isr.size() ? null : propose(wanted);
+    }
+
+    /// Followers that are down should be listed as absent, and those that fetch again should not; null if the list is
+    /// right or a proposal is open.
+    ///
+    /// @param recordEpoch of the log's last record, -1 if it has none
+    @Nullable
+    IsrProposal proposeAbsence(long nowNanos, Eligibility eligibility, IntSupplier recordEpoch) {
+        if (proposed != null || isr.size() == replicaCount) {
+            return null;
+        }
+        List<AbsentReplica> wanted = absent.propose(
+                partitionEpoch,
+                positions,
+                nowNanos,
+                eligibility::absenceDelayNanos,
+                id -> new AbsentReplica(id, leaderEpoch, recordEpoch.getAsInt(), logEndOffset));
+        if (wanted == null) {
+            return null;
+        }
+        proposed = isr;
+        return new IsrProposal(proposal(isr).isr(), leaderEpoch, partitionEpoch, wanted);
+    }
+
+    /// The metadata has this list of absent replicas.
+    void onAbsent(int registeredPartitionEpoch, List<AbsentReplica> listed) {
+        absent.onRegistration(registeredPartitionEpoch, listed);
     }
 
     private IsrProposal propose(TreeSet<Integer> wanted) {

@@ -279,6 +279,7 @@ public final class Partition {
                 && epoch == registration.leaderEpoch()) {
             raise(state.onRegistration(
                     registration.partitionEpoch(), registration.replicas(), registration.isr(), now));
+            state.onAbsent(registration.partitionEpoch(), registration.absent());
             raise(state.onMinInsyncReplicas(minInsyncReplicas()));
             raise(state.onDurable(flushes.durableEnd()));
             isr.proposeExpansion(state);
@@ -306,6 +307,7 @@ public final class Partition {
                     flushes.durableEnd(),
                     highWatermark,
                     now);
+            state.onAbsent(registration.partitionEpoch(), registration.absent());
             if (leadership.hasEnded()) {
                 leadership = new Leadership(registration.leaderEpoch());
             }

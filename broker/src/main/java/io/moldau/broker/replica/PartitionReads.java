@@ -120,7 +120,13 @@ final class PartitionReads {
                         fetch.lastFetchedEpoch(), confirmed, partition.highWatermark(), partition.logStartOffset());
             }
             partition.isr.noteFollower(state, fetch);
-            return readThrottled(state, fetch, maxBytes, atLeastOne);
+            PartitionRead read = readThrottled(state, fetch, maxBytes, atLeastOne);
+            // After the read, which otherwise could include records that were appended after the follower was listed.
+            if (state.withholds(fetch.brokerId()) && read instanceof PartitionRead.Data data) {
+                FileReads.release(data.records());
+                return withoutRecords();
+            }
+            return read;
         } catch (StorageException e) {
             partition.services.onStorageFailure().accept(e);
             return new PartitionRead.Failed(Errors.KAFKA_STORAGE_ERROR, now.leaderId(), now.leaderEpoch());
@@ -155,21 +161,25 @@ final class PartitionReads {
         }
         ReplicationThrottle throttle = partition.services.replication().leaderThrottle();
         if (!state.isInSync(fetch.brokerId()) && throttle.isExceeded()) {
-            long committed = partition.highWatermark();
-            LogView view = log.view();
-            return new PartitionRead.Data(
-                    committed,
-                    view.lastStableOffset(committed),
-                    partition.logStartOffset(),
-                    view.logEndOffset(),
-                    RecordParts.EMPTY,
-                    null);
+            return withoutRecords();
         }
         PartitionRead read = readHere(fetch.offset(), maxBytes, atLeastOne, FetchIsolation.LOG_END, ReadMode.PLAIN);
         if (read instanceof PartitionRead.Data data) {
             throttle.record(data.records().sizeInBytes());
         }
         return read;
+    }
+
+    private PartitionRead withoutRecords() {
+        long committed = partition.highWatermark();
+        LogView view = log.view();
+        return new PartitionRead.Data(
+                committed,
+                view.lastStableOffset(committed),
+                partition.logStartOffset(),
+                view.logEndOffset(),
+                RecordParts.EMPTY,
+                null);
     }
 
     /// Null if a reader that has everything below `offset`, the last of it of `lastFetchedEpoch`, can go on here.

@@ -140,6 +140,9 @@ public final class MetadataDelta {
             case TRASH_TOPIC -> apply(record.getTrashTopic());
             case UNDELETE_TOPIC -> apply(record.getUndeleteTopic());
             case FORMER_NAME -> trash = trash.with(record.getFormerName());
+            case FORMER_QUEUE ->
+                topics.markFormerQueue(
+                        MetadataRecords.uuid(record.getFormerQueue().getTopicId()));
             case CONFIG -> {
                 configs = configs.with(record.getConfig());
                 touchedConfigs.add(ConfigResource.of(record.getConfig()));

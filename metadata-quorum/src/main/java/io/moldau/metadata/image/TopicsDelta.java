@@ -92,6 +92,10 @@ public final class TopicsDelta {
         put(topic, record.getPartitionId(), partition.merge(record));
     }
 
+    void markFormerQueue(Uuid id) {
+        open = existing(id).asFormerQueue();
+    }
+
     /// Returns the topic that is gone.
     TopicImage remove(Uuid id) {
         TopicImage topic = existing(id);
@@ -111,6 +115,9 @@ public final class TopicsDelta {
         changed.put(trashed.id(), new TreeSet<>());
         if (sameTopic(base, existing(trashed.id())) != null) {
             deleted.remove(trashed.id());
+        }
+        if (trashed.formerQueue()) {
+            markFormerQueue(trashed.id());
         }
         trashed.partitions().forEach((id, partition) -> {
             var newEpoch = PartitionChangeRecord.newBuilder().setLeader(partition.leader());

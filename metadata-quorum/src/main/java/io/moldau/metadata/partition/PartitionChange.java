@@ -31,6 +31,7 @@ public final class PartitionChange {
     private List<Integer> removing;
     private List<Integer> isr;
     private List<Integer> elr;
+    private List<AbsentReplica> absent;
     private LeaderRecoveryState recoveryState;
     private final List<Integer> lost = new ArrayList<>(1);
     private boolean lastLeaderEmptied;
@@ -56,11 +57,17 @@ public final class PartitionChange {
         this.removing = partition.removingReplicas();
         this.isr = partition.isr();
         this.elr = partition.elr();
+        this.absent = partition.absent();
         this.recoveryState = partition.leaderRecoveryState();
     }
 
     public PartitionChange isr(List<Integer> members) {
         isr = List.copyOf(members);
+        return this;
+    }
+
+    public PartitionChange absent(List<AbsentReplica> listed) {
+        absent = listed;
         return this;
     }
 
@@ -186,7 +193,7 @@ public final class PartitionChange {
                 && (!needsNewReports() || reported.positions().isEmpty())) {
             best = replicas.size() == 1
                     ? replicas.getFirst()
-                    : reported.bestKnown(replicas, lastKnownLeader(), this::mayLead);
+                    : reported.bestKnown(replicas, absent, lastKnownLeader(), this::mayLead);
         }
         LeaderElector.Mode allowed = mode == LeaderElector.Mode.UNCLEAN && !requested && lastLeaderResigned()
                 ? LeaderElector.Mode.ONLINE
@@ -318,7 +325,10 @@ public final class PartitionChange {
                 && (startsEmpty
                         || choice.unclean()
                         || (newRecoveryState && recoveryState == LeaderRecoveryState.RECOVERING));
+        List<AbsentReplica> stillAbsent = stillAbsent();
+        boolean newAbsent = !stillAbsent.equals(partition.absent());
         if (!(newIsr
+                || newAbsent
                 || newUncleanEpoch
                 || newTerm
                 || newReplicas
@@ -365,7 +375,20 @@ public final class PartitionChange {
         if (newUncleanEpoch) {
             record.setUncleanEpoch(partition.leaderEpoch() + 1);
         }
+        if (newAbsent) {
+            record.setAbsent(AbsentReplica.toRecords(stillAbsent));
+        }
         return Optional.of(MetadataRecords.of(record.build()));
+    }
+
+    /// At most one entry for each replica outside the ISR.
+    private List<AbsentReplica> stillAbsent() {
+        if (absent.isEmpty()) {
+            return absent;
+        }
+        return without(replicas, isr).stream()
+                .flatMap(id -> absent.stream().filter(it -> it.brokerId() == id).limit(1))
+                .toList();
     }
 
     private Uuid directory(int brokerId) {

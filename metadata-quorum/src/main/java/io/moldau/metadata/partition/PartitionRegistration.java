@@ -22,6 +22,7 @@ import java.util.List;
 /// @param placed who chose the replicas
 /// @param uncleanEpoch the first leader epoch after the last unclean election or loss of the only replica's files, 0 if
 ///     none is known. A log that ends in an earlier epoch may have committed records that the replicas lack
+/// @param absent replicas that get no records, with the position that their logs cannot be beyond
 public record PartitionRegistration(
         List<Integer> replicas,
         List<Uuid> directories,
@@ -35,7 +36,40 @@ public record PartitionRegistration(
         int leaderEpoch,
         int partitionEpoch,
         Placed placed,
-        int uncleanEpoch) {
+        int uncleanEpoch,
+        List<AbsentReplica> absent) {
+
+    /// Without absent replicas.
+    public PartitionRegistration(
+            List<Integer> replicas,
+            List<Uuid> directories,
+            List<Integer> isr,
+            List<Integer> removingReplicas,
+            List<Integer> addingReplicas,
+            List<Integer> elr,
+            List<Integer> lastKnownElr,
+            int leader,
+            LeaderRecoveryState leaderRecoveryState,
+            int leaderEpoch,
+            int partitionEpoch,
+            Placed placed,
+            int uncleanEpoch) {
+        this(
+                replicas,
+                directories,
+                isr,
+                removingReplicas,
+                addingReplicas,
+                elr,
+                lastKnownElr,
+                leader,
+                leaderRecoveryState,
+                leaderEpoch,
+                partitionEpoch,
+                placed,
+                uncleanEpoch,
+                List.of());
+    }
 
     /// Without an unclean epoch.
     public PartitionRegistration(
@@ -115,7 +149,8 @@ public record PartitionRegistration(
                 record.getLeaderEpoch(),
                 record.getPartitionEpoch(),
                 record.hasPlaced() ? Placed.from(record.getPlaced()) : Placed.AT_CREATION,
-                record.getUncleanEpoch());
+                record.getUncleanEpoch(),
+                AbsentReplica.from(record.getAbsentList()));
     }
 
     /// The registration after a change.
@@ -142,7 +177,8 @@ public record PartitionRegistration(
                 change.hasLeader() ? leaderEpoch + 1 : leaderEpoch,
                 partitionEpoch + 1,
                 change.hasPlaced() ? Placed.from(change.getPlaced()) : placed,
-                change.hasUncleanEpoch() ? change.getUncleanEpoch() : uncleanEpoch);
+                change.hasUncleanEpoch() ? change.getUncleanEpoch() : uncleanEpoch,
+                change.hasAbsent() ? AbsentReplica.from(change.getAbsent().getReplicasList()) : absent);
     }
 
     public PartitionRecord toRecord(Id topicId, int partitionId) {
@@ -160,7 +196,8 @@ public record PartitionRegistration(
                 .setLeaderRecoveryState(leaderRecoveryState.toRecord())
                 .setLeaderEpoch(leaderEpoch)
                 .setPartitionEpoch(partitionEpoch)
-                .setUncleanEpoch(uncleanEpoch);
+                .setUncleanEpoch(uncleanEpoch)
+                .addAllAbsent(AbsentReplica.toRecords(absent).getReplicasList());
         return (placed.equals(Placed.AT_CREATION) ? record : record.setPlaced(placed.toRecord())).build();
     }
 

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 
 /// What the replicas of one partition without a leader have reported about their logs, and what follows from it.
 ///
@@ -48,14 +49,16 @@ public record ReportedLogs(
     }
 
     /// Who leads without a person's decision when no replica is known to be complete: the longest log, once every
-    /// replica has reported. While brokers of an older release take part that cannot happen, and the last known
-    /// leader is elected unless a reported log is longer than its own.
+    /// replica that can be better has reported. While brokers of an older release take part that cannot happen, and
+    /// the last known leader is elected unless a reported log is longer than its own.
     ///
     /// @return a broker id or [PartitionRegistration#NO_LEADER]
-    int bestKnown(List<Integer> replicas, int lastKnownLeader, IntPredicate mayLead) {
-        if (positions.keySet().containsAll(replicas)) {
-            int candidate = longest(replicas, mayLead);
-            LogPosition log = positions.get(candidate);
+    int bestKnown(List<Integer> replicas, List<AbsentReplica> absent, int lastKnownLeader, IntPredicate mayLead) {
+        int candidate = longest(replicas, mayLead);
+        LogPosition log = positions.get(candidate);
+        Predicate<Integer> isCovered =
+                id -> log != null && absent.stream().anyMatch(it -> it.brokerId() == id && it.isCoveredBy(log));
+        if (replicas.stream().allMatch(isCovered.or(positions::containsKey))) {
             boolean isBest = log != null
                     && LogRanking.best(positions, _ -> true).stream()
                             .map(positions::get)

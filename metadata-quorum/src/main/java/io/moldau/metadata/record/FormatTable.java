@@ -3,6 +3,7 @@ package io.moldau.metadata.record;
 import static io.moldau.common.MoldauVersion.LEVEL_0;
 import static io.moldau.common.MoldauVersion.LEVEL_10;
 import static io.moldau.common.MoldauVersion.LEVEL_11;
+import static io.moldau.common.MoldauVersion.LEVEL_12;
 import static io.moldau.common.MoldauVersion.LEVEL_2;
 import static io.moldau.common.MoldauVersion.LEVEL_3;
 import static io.moldau.common.MoldauVersion.LEVEL_4;
@@ -335,7 +336,16 @@ final class FormatTable {
             row(LEVEL_10, "PartitionChangeRecord", "unclean_epoch"),
             row(LEVEL_10, "BrokerModeRecord", "lost_directory_until_ms"),
             // Level 11: the names by which transactions know an undeleted topic. Cuts have them at every level
-            row(LEVEL_11, "SavedTopic", "former_names"));
+            row(LEVEL_11, "SavedTopic", "former_names"),
+            // Level 12: the replicas that an election need not wait for
+            row(LEVEL_12, "AbsentReplicaRecord", "broker_id leader_epoch record_epoch end_offset"),
+            row(LEVEL_12, "AbsentReplicaList", "replicas"),
+            row(LEVEL_12, "PartitionRecord", "absent"),
+            row(LEVEL_12, "PartitionChangeRecord", "absent"),
+            row(LEVEL_12, "AlterPartitionRequest.PartitionIsr", "absent"),
+            // Level 12: the topics that can have a work queue although no setting says so
+            row(LEVEL_12, "MetadataRecord", "former_queue"),
+            row(LEVEL_12, "FormerQueueRecord", "topic_id"));
 
     private FormatTable() {}
 

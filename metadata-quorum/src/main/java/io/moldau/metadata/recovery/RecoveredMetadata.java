@@ -134,6 +134,7 @@ public final class RecoveredMetadata {
                 .clearIsr()
                 .clearEligibleLeaderReplicas()
                 .clearLastKnownElr()
+                .clearAbsent()
                 .setLeaderEpoch(Math.addExact(leaderEpoch, leaderEpochGap))
                 .setPartitionEpoch(Math.addExact(partitionEpoch, PARTITION_EPOCH_GAP));
         if (partition.getReplicasCount() == 1) {

@@ -9,6 +9,7 @@ import io.moldau.common.acl.AclPermission;
 import io.moldau.common.acl.PatternType;
 import io.moldau.common.acl.ResourceType;
 import io.moldau.metadata.controller.TestImages;
+import io.moldau.metadata.partition.AbsentReplica;
 import io.moldau.metadata.partition.LeaderRecoveryState;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.partition.Placed;
@@ -53,13 +54,17 @@ public final class RandomRecords {
         List<TopicImage> topics = new ArrayList<>(image.topics().topics());
         List<BrokerRegistration> brokers = new ArrayList<>(image.cluster().brokers());
         boolean level3 = image.features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_3);
-        return switch (random.nextInt(19)) {
+        return switch (random.nextInt(20)) {
             case 18 -> level3 ? List.of(backup()) : List.of();
             case 0, 1 -> newTopic(image);
             case 17 -> topics.isEmpty() || !level3 ? List.of() : List.of(tier(pick(topics)));
             case 2 -> topics.isEmpty() ? List.of() : delete(image, pick(topics));
             case 3, 4, 5, 6 -> topics.isEmpty() ? List.of() : changePartition(pick(topics));
             case 7 -> List.of(config());
+            case 19 ->
+                topics.isEmpty() || !image.features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_12)
+                        ? List.of()
+                        : List.of(pick(topics).formerQueueRecord(), absence(pick(topics)));
             case 8 ->
                 List.of(MetadataRecords.of(TestImages.broker(random.nextInt(BROKERS), random.nextBoolean())
                         .toRecord()));
@@ -79,6 +84,17 @@ public final class RandomRecords {
                         .setLevel(random.nextInt(3))
                         .build()));
         };
+    }
+
+    private MetadataRecord absence(TopicImage topic) {
+        List<AbsentReplica> absent = someBrokers().stream()
+                .skip(1)
+                .map(id -> new AbsentReplica(id, random.nextInt(9), random.nextInt(-1, 9), random.nextInt(99)))
+                .toList();
+        return MetadataRecords.of(PartitionChangeRecord.newBuilder()
+                .setTopicId(MetadataRecords.id(topic.id()))
+                .setAbsent(AbsentReplica.toRecords(absent))
+                .build());
     }
 
     private MetadataRecord backup() {

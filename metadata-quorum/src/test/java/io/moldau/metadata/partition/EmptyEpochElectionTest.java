@@ -32,7 +32,8 @@ class EmptyEpochElectionTest {
                 2, new LogPosition(3, 9, 5),
                 3, new LogPosition(epoch, end, highWatermark));
 
-        int leader = new ReportedLogs(positions, Set.of(), false, false).bestKnown(List.of(1, 2, 3), 2, _ -> true);
+        int leader = new ReportedLogs(positions, Set.of(), false, false)
+                .bestKnown(List.of(1, 2, 3), List.of(), 2, _ -> true);
 
         assertThat(leader).isEqualTo(elected);
     }
@@ -65,9 +66,12 @@ class EmptyEpochElectionTest {
         var positions = Map.of(1, new LogPosition(2, 10, 10), 2, IDLE_LEADER, 3, new LogPosition(2, 9, 9));
         var reported = new ReportedLogs(positions, Set.of(), false, false);
 
-        assertThat(reported.bestKnown(List.of(1, 2, 3), 2, _ -> true)).isEqualTo(2);
-        assertThat(reported.bestKnown(List.of(1, 2, 3), 2, id -> id != 2)).isEqualTo(1);
-        assertThat(reported.bestKnown(List.of(1, 2, 3), 2, id -> id == 3)).isEqualTo(PartitionRegistration.NO_LEADER);
+        assertThat(reported.bestKnown(List.of(1, 2, 3), List.of(), 2, _ -> true))
+                .isEqualTo(2);
+        assertThat(reported.bestKnown(List.of(1, 2, 3), List.of(), 2, id -> id != 2))
+                .isEqualTo(1);
+        assertThat(reported.bestKnown(List.of(1, 2, 3), List.of(), 2, id -> id == 3))
+                .isEqualTo(PartitionRegistration.NO_LEADER);
     }
 
     @Test
@@ -102,14 +106,15 @@ class EmptyEpochElectionTest {
 
     private static int elect(LogPosition first, LogPosition second, LogPosition third) {
         return new ReportedLogs(Map.of(1, first, 2, second, 3, third), Set.of(), false, false)
-                .bestKnown(List.of(1, 2, 3), 2, _ -> true);
+                .bestKnown(List.of(1, 2, 3), List.of(), 2, _ -> true);
     }
 
     @Test
     void anUncommittedTailDoesNotOutrankRecordsOfThatEpochWhoseHighWatermarkWasLost() {
         var positions = Map.of(1, IDLE_LEADER, 2, new LogPosition(2, 20, 5), 3, new LogPosition(4, 11, 5));
 
-        int leader = new ReportedLogs(positions, Set.of(), false, false).bestKnown(List.of(1, 2, 3), 2, _ -> true);
+        int leader = new ReportedLogs(positions, Set.of(), false, false)
+                .bestKnown(List.of(1, 2, 3), List.of(), 2, _ -> true);
 
         assertThat(leader).isEqualTo(3);
     }

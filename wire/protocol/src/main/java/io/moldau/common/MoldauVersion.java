@@ -39,7 +39,9 @@ public enum MoldauVersion {
     /// The metadata records where a partition may have lost records, and which broker has lost a log directory.
     LEVEL_10,
     /// A restore brings back the former names of undeleted topics.
-    LEVEL_11;
+    LEVEL_11,
+    /// The metadata records how far the log of an absent replica can reach, and which topics were work queues.
+    LEVEL_12;
 
     /// The name of the feature.
     public static final String FEATURE = "moldau.version";
@@ -48,7 +50,7 @@ public enum MoldauVersion {
     public static final MoldauVersion OLDEST = LEVEL_0;
 
     /// The highest level that this release can read and write.
-    public static final MoldauVersion LATEST = LEVEL_11;
+    public static final MoldauVersion LATEST = LEVEL_12;
 
     /// Empty if this release does not know the level.
     public static Optional<MoldauVersion> of(int level) {

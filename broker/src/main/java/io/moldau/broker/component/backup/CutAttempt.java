@@ -1,6 +1,7 @@
 package io.moldau.broker.component.backup;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.moldau.broker.config.QueueConfigKeys;
 import io.moldau.broker.coordinator.transaction.TransactionsTopic;
 import io.moldau.common.MoldauVersion;
 import io.moldau.metadata.image.ConfigResource;
@@ -202,6 +203,18 @@ final class CutAttempt {
                     .forEach(it -> saved.setReplicas(Math.max(
                                     saved.getReplicas(), it.targetReplicas().size()))
                             .setLeaderEpoch(Math.max(saved.getLeaderEpoch(), it.leaderEpoch())));
+            String headers = QueueConfigKeys.HEADERS.name();
+            if (topic.formerQueue()
+                    && !image.configs()
+                            .overrides(ConfigResource.topic(topic.name()))
+                            .containsKey(headers)) {
+                // This has the same effect, and every release with work queues restores it.
+                saved.addConfigsBuilder()
+                        .setResourceType(ConfigResource.Type.TOPIC.code())
+                        .setResourceName(topic.name())
+                        .setName(headers)
+                        .setValue("false");
+            }
             topics.put(topic.name(), saved);
         }
         var uncommitted = new HashSet<>(image.openTransaction());

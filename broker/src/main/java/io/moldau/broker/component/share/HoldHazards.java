@@ -47,10 +47,12 @@ final class HoldHazards {
     private static String coordinator(SortedSet<String> groups) {
         return "a share coordinator, which may know of a work queue's unfinished records. Disk use grows."
                 + " Bring all partitions of __share_group_state online, with leaders that this broker can reach."
-                + " If that is not possible, remove moldau.queue.headers from those of these topics that have it"
-                + (groups.isEmpty() ? "" : ", and the moldau.share.* settings from the groups " + names(groups))
-                + ", and restart this broker if the hazard stays for over two minutes."
-                + " That gives up the unfinished records.";
+                + " Until then kafka-delete-records.sh frees space, and gives up the unfinished records that it deletes."
+                + (groups.isEmpty()
+                        ? ""
+                        : " Topics that never had moldau.queue.headers wait because of the moldau.share.* settings of"
+                                + " the groups " + names(groups) + ". To give up their records, remove those settings,"
+                                + " and restart this broker if the hazard stays for over two minutes.");
     }
 
     private static String queue(String group) {

@@ -121,7 +121,8 @@ public final class QueueHolds implements RemovalGate {
             return ShareStarts.Headers.ON;
         }
         var settings = image.configs().overrides(new ConfigResource(ConfigResource.Type.TOPIC, removal.topic()));
-        return settings.containsKey(QueueConfigKeys.HEADERS.name())
+        boolean formerQueue = image.topics().topic(removal.topic()) instanceof TopicImage topic && topic.formerQueue();
+        return formerQueue || settings.containsKey(QueueConfigKeys.HEADERS.name())
                 ? ShareStarts.Headers.OFF
                 : ShareStarts.Headers.UNSET;
     }

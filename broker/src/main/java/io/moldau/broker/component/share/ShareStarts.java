@@ -37,9 +37,9 @@ final class ShareStarts {
     enum Headers {
         /// Each of its groups is a work queue.
         ON,
-        /// Set to false, so delayed records from the time when it was true may still be waiting.
+        /// False or removed, so delayed records from the time when it was true may still be waiting.
         OFF,
-        /// They may be waiting too. But this is true of most topics, which must not depend on every coordinator.
+        /// Never set, or removed below level 12. Most topics are so, and must not depend on every coordinator.
         UNSET
     }
 

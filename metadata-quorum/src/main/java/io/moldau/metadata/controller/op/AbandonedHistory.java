@@ -49,6 +49,8 @@ final class AbandonedHistory {
                                     + ". Start the controllers with the metadata that the broker has seen.");
                 }
                 records.add(MetadataRecords.of(partition.toRecord(MetadataRecords.id(topic.id()), id).toBuilder()
+                        // They may have returned in the other history.
+                        .clearAbsent()
                         .setLeaderEpoch(EpochGenerations.next(highest))
                         .setPartitionEpoch(partition.partitionEpoch() + 1)
                         .build()));

@@ -264,6 +264,7 @@ public final class AlterConfigs {
         CommitTier.checkLevel(image, wanted);
         CommitTier.checkSwitchOff(current, wanted);
         checkBalanceSettings(image, resource, wanted);
+        QueueLevel.markFormerQueue(image, resource, wanted).ifPresent(records::add);
         wanted.forEach((key, value) -> {
             if (!value.equals(current.get(key))) {
                 records.add(record(resource, key, value));

@@ -15,6 +15,7 @@ import io.moldau.metadata.message.AlterPartitionRequest.TopicIsr;
 import io.moldau.metadata.message.AlterPartitionResponse;
 import io.moldau.metadata.message.AlterPartitionResponse.PartitionState;
 import io.moldau.metadata.message.AlterPartitionResponse.TopicState;
+import io.moldau.metadata.partition.AbsentReplica;
 import io.moldau.metadata.partition.LeaderRecoveryState;
 import io.moldau.metadata.partition.PartitionChange;
 import io.moldau.metadata.partition.PartitionRegistration;
@@ -80,19 +81,16 @@ public final class AlterPartition {
         if (error != Errors.NONE) {
             return error(proposal, error);
         }
-        LeaderRecoveryState recovery = recoveryState(proposal);
         List<Integer> isr =
                 proposal.getNewIsrList().stream().map(IsrMember::getBrokerId).toList();
-        Optional<MetadataRecord> record = new PartitionChange(
-                        partition,
-                        topic.id(),
-                        proposal.getPartitionId(),
-                        image.cluster()::isActive,
-                        rules.of(topic.name()))
-                .isr(isr)
-                .recoveryState(recovery)
-                .newVersion()
-                .build();
+        var wanted = new PartitionChange(
+                partition, topic.id(), proposal.getPartitionId(), image.cluster()::isActive, rules.of(topic.name()));
+        if (proposal.hasAbsent()) {
+            wanted.absent(AbsentReplica.from(proposal.getAbsent().getReplicasList()));
+        } else {
+            wanted.recoveryState(recoveryState(proposal));
+        }
+        Optional<MetadataRecord> record = wanted.isr(isr).newVersion().build();
         PartitionRegistration next = record.map(change -> partition.merge(change.getPartitionChange()))
                 .orElse(partition);
         record.ifPresent(records::add);

@@ -5,12 +5,28 @@ import io.moldau.common.Errors;
 import io.moldau.common.MoldauVersion;
 import io.moldau.metadata.image.ConfigResource;
 import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.TopicImage;
+import io.moldau.metadata.record.MetadataRecord;
 import java.util.Map;
+import java.util.Optional;
 
-/// The level that the settings of work queues need.
+/// What the settings of work queues need from the level of `moldau.version`.
 final class QueueLevel {
+    private static final String HEADERS = "moldau.queue.headers";
 
     private QueueLevel() {}
+
+    /// Marks a topic that loses `moldau.queue.headers`, so that retention still waits for its delayed records.
+    static Optional<MetadataRecord> markFormerQueue(
+            MetadataImage image, ConfigResource resource, Map<String, String> wanted) {
+        if (resource.type() != ConfigResource.Type.TOPIC
+                || wanted.containsKey(HEADERS)
+                || !image.configs().overrides(resource).containsKey(HEADERS)
+                || !image.features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_12)) {
+            return Optional.empty();
+        }
+        return Optional.ofNullable(image.topics().topic(resource.name())).map(TopicImage::formerQueueRecord);
+    }
 
     /// A broker of an older release would deliver delayed records early, and its coordinator would drop their state.
     ///
@@ -20,8 +36,7 @@ final class QueueLevel {
             return;
         }
         for (String key : overrides.keySet()) {
-            if (key.equals("moldau.queue.headers")
-                    || (type == ConfigResource.Type.GROUP && key.startsWith("moldau.share."))) {
+            if (key.equals(HEADERS) || (type == ConfigResource.Type.GROUP && key.startsWith("moldau.share."))) {
                 throw new ApiException(
                         Errors.INVALID_CONFIG,
                         key

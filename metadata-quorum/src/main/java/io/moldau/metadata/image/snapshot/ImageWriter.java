@@ -154,6 +154,9 @@ public final class ImageWriter {
         Id id = MetadataRecords.id(topic.id());
         to.accept(MetadataRecords.of(
                 TopicRecord.newBuilder().setName(topic.name()).setTopicId(id).build()));
+        if (topic.formerQueue()) {
+            to.accept(topic.formerQueueRecord());
+        }
         topic.partitions()
                 .forEach((partition, registration) ->
                         to.accept(MetadataRecords.of(registration.toRecord(id, partition))));

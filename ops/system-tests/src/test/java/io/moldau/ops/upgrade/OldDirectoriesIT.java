@@ -41,7 +41,8 @@ class OldDirectoriesIT {
             Map.entry("level-8", 8),
             Map.entry("level-9", 9),
             Map.entry("level-10", 10),
-            Map.entry("level-11", 11)));
+            Map.entry("level-11", 11),
+            Map.entry("level-12", 12)));
 
     @TempDir
     private Path folder;
