@@ -165,7 +165,8 @@ public final class Planted {
         return true;
     }
 
-    public static int lastKnownLeader(Object logs, List<Integer> replicas, int lastKnownLeader, IntPredicate mayLead) {
+    public static int lastKnownLeader(
+            Object logs, List<Integer> replicas, List<?> absent, int lastKnownLeader, IntPredicate mayLead) {
         return lastKnownLeader >= 0 && mayLead.test(lastKnownLeader) ? lastKnownLeader : -1;
     }
 

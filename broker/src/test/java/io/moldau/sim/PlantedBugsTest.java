@@ -67,6 +67,9 @@ class PlantedBugsTest {
             Entry<String, String> failure = run.apply(seed);
             // Otherwise a search could not succeed, and would take long.
             assertThat(loader.missed()).as("calls that were to be replaced").isEmpty();
+            assertThat(failure == null ? "" : failure.getValue())
+                    .as("the failure, if the signature of a replaced call has changed")
+                    .doesNotContain(VerifyError.class.getName());
             if (failure != null && failure.getKey().equals(bug.checker().getName())) {
                 assertThat(loader.notPlanted())
                         .as("calls that were to be replaced")
