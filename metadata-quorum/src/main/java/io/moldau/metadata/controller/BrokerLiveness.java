@@ -100,6 +100,7 @@ final class BrokerLiveness {
             // session.
             if (!broker.fenced() && broker.id() != nodeId) {
                 crashes.suspect(broker.id(), broker.epoch(), nowNanos);
+                processes.expect(broker.id(), broker.epoch());
             }
         }
         probeSuspects();

@@ -18,8 +18,10 @@ public final class BrokerProcesses {
 
     /// What is known of the registered process when another one asks for its id.
     public enum Liveness {
-        /// No heartbeat came to this controller, or the connection they came over has ended.
+        /// It has sent no heartbeat and none is expected, or the connection they came over has ended.
         NOT_HEARD,
+        /// It was unfenced when this controller became active, and its first heartbeat may be on its way.
+        EXPECTED,
         /// It sends heartbeats and has not responded to the challenge yet.
         UNDECIDED,
         /// It has responded to the challenge, so both processes run.
@@ -30,6 +32,7 @@ public final class BrokerProcesses {
         private final long brokerEpoch;
         private long writeCount;
         private boolean connected;
+        private boolean expected;
         private @Nullable Uuid newcomer;
         private long challenge;
         private boolean responded;
@@ -42,6 +45,11 @@ public final class BrokerProcesses {
     private final Map<Integer, BrokerProcess> processes = new HashMap<>();
     private final Map<Integer, String> refusedClones = new HashMap<>();
 
+    /// This controller has become active, and the previous one took the process for running.
+    void expect(int brokerId, long brokerEpoch) {
+        process(brokerId, brokerEpoch).expected = true;
+    }
+
     /// A heartbeat of the current registration arrived.
     ///
     /// @param challenge the one it repeats, 0 if none
@@ -49,6 +57,7 @@ public final class BrokerProcesses {
         BrokerProcess process = process(brokerId, brokerEpoch);
         process.writeCount = Math.max(process.writeCount, writeCount);
         process.connected = true;
+        process.expected = false;
         process.responded |= challenge != 0 && challenge == process.challenge;
     }
 
@@ -79,7 +88,10 @@ public final class BrokerProcesses {
         if (process.responded) {
             return Liveness.RUNNING;
         }
-        return process.connected ? Liveness.UNDECIDED : Liveness.NOT_HEARD;
+        if (process.connected) {
+            return Liveness.UNDECIDED;
+        }
+        return process.expected ? Liveness.EXPECTED : Liveness.NOT_HEARD;
     }
 
     /// What the registration's next heartbeat has to repeat, 0 if nothing.

@@ -397,6 +397,32 @@ class QuorumControllerSimulationTest {
     }
 
     @Test
+    void aCloneThatIsFasterThanTheFirstHeartbeatAfterAFailoverIsRefused() {
+        var cluster = afterAFailover();
+        long original = epoch(cluster, 1);
+
+        assertThat(refusal(registerAgain(cluster, false, "clone"))).isEqualTo(Errors.DUPLICATE_BROKER_REGISTRATION);
+        beatWithChallenge(cluster, beatWithChallenge(cluster, 0).getChallenge());
+
+        assertThat(refusal(registerAgain(cluster, false, "clone"))).isEqualTo(Errors.INVALID_REGISTRATION);
+        assertThat(epoch(cluster, 1)).isEqualTo(original);
+    }
+
+    @Test
+    void aBrokerThatReturnsAtItsAddressAfterAFailoverDoesNotWaitForTheSession() {
+        assertThat(refusal(registerAgain(afterAFailover(), false))).isEqualTo(Errors.NONE);
+    }
+
+    /// Controller 0 is active, and has had no heartbeat from broker 1.
+    private static Cluster afterAFailover() {
+        var cluster = new Cluster(7);
+        cluster.electAndSettle(2);
+        cluster.registerBroker(2, 1);
+        cluster.electAndSettle(0);
+        return cluster;
+    }
+
+    @Test
     void aCopyIsAdmittedOnceTheConnectionOfTheRegisteredProcessHasEnded() {
         var cluster = new Cluster(7);
         cluster.electAndSettle(0);
@@ -424,11 +450,17 @@ class QuorumControllerSimulationTest {
 
     /// A second process of broker 1, with the files of the registered one or with copies of them.
     private static CompletableFuture<RegisterBrokerResponse> registerAgain(Cluster cluster, boolean sameFiles) {
+        return registerAgain(cluster, sameFiles, "host1");
+    }
+
+    private static CompletableFuture<RegisterBrokerResponse> registerAgain(
+            Cluster cluster, boolean sameFiles, String host) {
         var request = TestImages.registration(1, new Uuid(9, 99)).toBuilder()
                 .setPreviousRun(RunEvidence.newBuilder()
                         .setBrokerEpoch(epoch(cluster, 1))
                         .setSameBoot(true)
                         .setSameFiles(sameFiles));
+        request.getEndpointsBuilder(0).setHost(host);
         var response = cluster.controllers.get(0).registerBroker(cluster.context(), request.build());
         cluster.settle();
         return response;

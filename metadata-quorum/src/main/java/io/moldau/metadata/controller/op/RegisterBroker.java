@@ -130,18 +130,21 @@ public final class RegisterBroker {
         }
         Liveness liveness =
                 processes.contest(existing.id(), existing.epoch(), MetadataRecords.uuid(request.getIncarnationId()));
+        String newAddress = address(MetadataRecords.endpoints(request.getEndpointsList()));
         if (liveness == Liveness.RUNNING) {
             String message =
                     "Two processes run as broker " + existing.id() + " with copies of one data directory. The one at "
                             + address(existing.listeners()) + " stays registered, the one at "
-                            + address(MetadataRecords.endpoints(request.getEndpointsList()))
+                            + newAddress
                             + " is refused. Do not start it again from the copy; to add a broker, give it another node.id"
                             + " and a new data directory.";
             processes.cloneRefused(existing.id(), message);
             throw new ApiException(Errors.INVALID_REGISTRATION, message);
         }
+        // At the registered address it is the same machine after a power loss, which should not wait for a session.
+        boolean mayRunElsewhere = liveness == Liveness.EXPECTED && !newAddress.equals(address(existing.listeners()));
         // A process that was replaced knows that its successor ran, so silence is not enough for it.
-        if (liveness == Liveness.UNDECIDED || request.getWasRegistered()) {
+        if (liveness == Liveness.UNDECIDED || mayRunElsewhere || request.getWasRegistered()) {
             throw new ApiException(
                     Errors.DUPLICATE_BROKER_REGISTRATION,
                     "A process with the same log directory ids is registered as broker " + existing.id()
