@@ -123,7 +123,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
         /// Partitions whose records are still needed, and one for the loop over them.
         private final AtomicInteger unappended = new AtomicInteger(1);
 
-        /// Releases the frame's memory once a batch was deferred. Set by the event loop while it counts as
+        /// Releases the frame's memory once a batch has had to wait. Set by the event loop while it counts as
         /// unappended.
         private @Nullable Runnable retainedFrame;
 
@@ -174,6 +174,10 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
                         fail(answer, e.error(), e.getMessage());
                     }
                 }
+            }
+            if (unappended.get() > 1 && retainedFrame == null) {
+                // They wait for a writer or a coordinator, and are appended even if the client disconnects.
+                retainedFrame = context.retainFrame();
             }
             recordsDone();
             synchronized (waiting) {

@@ -15,6 +15,7 @@ import io.moldau.log.LogFixture;
 import io.moldau.log.storage.StalledFsyncs;
 import io.moldau.metadata.partition.LeaderRecoveryState;
 import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.testing.Await;
 import io.moldau.wire.message.ProduceRequestData;
 import io.moldau.wire.message.ProduceRequestData.PartitionProduceData;
 import io.moldau.wire.message.ProduceRequestData.TopicProduceData;
@@ -151,6 +152,33 @@ class SlowProduceTest {
         node.partition("t", 0).whenHighWatermarkReaches(2, appended::complete);
         paused.countDown();
         assertThat(appended.get()).isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void aBatchThatWaitsInTheMailboxKeepsItsMemoryAfterADisconnect() throws Exception {
+        var entered = new CountDownLatch(1);
+        var released = new CompletableFuture<Boolean>();
+        Thread.ofPlatform()
+                .start(() -> node.partition("t", 0)
+                        .withoutWaiting(
+                                () -> {
+                                    entered.countDown();
+                                    return released.join();
+                                },
+                                _ -> {}));
+        entered.await();
+        try {
+            send(client, "t", 0, zeros(Compression.NONE, 500_000));
+            client.socket.shutdownOutput();
+            assertThat(client.isClosedByPeer()).isTrue();
+            // The one event loop has finished with that connection when it responds to this one.
+            produce(other, "unknown", zeros(Compression.NONE, 1));
+            assertThat(node.server().requestMemoryUsed()).isGreaterThan(500_000);
+        } finally {
+            released.complete(true);
+        }
+        Await.until("the release", () -> node.server().requestMemoryUsed() < 100_000);
+        assertThat(node.partition("t", 0).logEndOffset()).isOne();
     }
 
     @Test
