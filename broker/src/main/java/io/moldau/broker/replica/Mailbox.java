@@ -44,7 +44,11 @@ public final class Mailbox {
 
     /// Goes in if nobody is inside; tasks that were left earlier have then been run. Must be paired with [#exit].
     boolean tryEnter() {
-        return !isBlocked() && inside.compareAndSet(false, true) && runLeft(false);
+        return !isBlocked() && enter();
+    }
+
+    private boolean enter() {
+        return inside.compareAndSet(false, true) && runLeft(false);
     }
 
     /// [#tryEnter] for a caller that would otherwise [submit][#write] a write.
@@ -69,7 +73,7 @@ public final class Mailbox {
 
     /// Runs the task here and now, or leaves it to the thread that is inside.
     public void submit(Runnable task) {
-        if (!trySubmit(task)) {
+        if (isBlocked() || !trySubmit(task)) {
             leave(task);
         }
     }
@@ -88,9 +92,10 @@ public final class Mailbox {
         }
     }
 
-    /// Runs the task here and now if nobody is inside; false, and nothing done, if somebody is.
+    /// Runs the task here and now if nobody is inside; false, and nothing done, if somebody is. It does so
+    /// while the disk hangs too, or the directory's own threads would retry without a pause.
     boolean trySubmit(Runnable task) {
-        if (!tryEnter()) {
+        if (!enter()) {
             return false;
         }
         run(task);

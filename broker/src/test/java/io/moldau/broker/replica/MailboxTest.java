@@ -69,6 +69,9 @@ class MailboxTest {
 
         pool.remove().run();
         assertThat(ran).containsExactly("election");
+        assertThat(ofDisk.trySubmit(() -> ran.add("truncation")))
+                .as("for a thread that may wait")
+                .isTrue();
     }
 
     @Test
