@@ -487,6 +487,7 @@ public final class LeaderState {
     private void count() {
         for (FollowerPosition position : positions) {
             position.counts = isCounted(position.brokerId());
+            position.down &= !position.counts;
         }
     }
 

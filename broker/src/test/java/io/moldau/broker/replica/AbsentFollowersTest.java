@@ -100,6 +100,18 @@ class AbsentFollowersTest {
     }
 
     @Test
+    void theShortDelayAppliesAgainAfterAFollowerWasInSync() {
+        metadata(3, List.of());
+        assertThat(proposalAfter(0)).isNull();
+        fetch(10);
+        state.onRegistration(4, REPLICAS, REPLICAS, now);
+        metadata(5, List.of());
+
+        assertThat(proposalAfter(0)).isNull();
+        assertThat(proposalAfter(SHORT_DELAY_NANOS)).isEqualTo(LISTED);
+    }
+
+    @Test
     void aFencedFollowerThatFetchesIsListedAtMostOnceAMinute() {
         propose();
         metadata(4, LISTED);
