@@ -40,6 +40,7 @@ import org.slf4j.LoggerFactory;
 final class BrokerLiveness {
 
     private static final Logger LOG = LoggerFactory.getLogger(QuorumController.class);
+    private static final String BROKERS_SILENT = "Most brokers are silent, so this controller may be unreachable";
     private static final long HANDOVER_TIMEOUT_MS = 2_000;
 
     private final int nodeId;
@@ -91,6 +92,7 @@ final class BrokerLiveness {
 
     void activated(long nowNanos) {
         MetadataImage image = queue.image();
+        reachability.reached(nowNanos);
         unheard.activated(image.cluster().brokerMap().keySet(), nowNanos);
         for (BrokerRegistration broker : image.cluster().brokers()) {
             // Nobody knows what the last controller heard: everyone starts with a full session, and has caught up when
@@ -131,11 +133,15 @@ final class BrokerLiveness {
         if (handingOver) {
             return;
         }
+        if (isUnreached(now)) {
+            handOver("Neither a voter nor a broker connects to this controller, so it may be unreachable");
+            return;
+        }
         Decision decision = ended.stream().anyMatch(it -> isUnfenced(it.brokerId(), it.brokerEpoch()))
                 ? judgeSilence(now)
                 : Decision.FENCE;
         if (decision == Decision.HAND_OVER) {
-            handOver();
+            handOver(BROKERS_SILENT);
             return;
         }
         var epochs = new TreeMap<Integer, Long>();
@@ -148,7 +154,7 @@ final class BrokerLiveness {
         }
         if (decision == Decision.FENCE_AND_HAND_OVER) {
             // Behind the fencing, or the successor would begin another round.
-            queue.internal("handOver", _ -> ControllerResult.answer(true), _ -> handOver());
+            queue.internal("handOver", _ -> ControllerResult.answer(true), _ -> handOver(BROKERS_SILENT));
         }
     }
 
@@ -168,8 +174,18 @@ final class BrokerLiveness {
                 : Decision.FENCE;
     }
 
-    private void handOver() {
-        LOG.warn("Most brokers are silent, so this controller may be unreachable and hands over: node={}", nodeId);
+    /// While another broker is unfenced, its session decides.
+    private boolean isUnreached(long now) {
+        if (quorum.isReachedByVoter()
+                || quorum.state().voters().size() <= 1
+                || queue.image().cluster().brokers().stream().anyMatch(it -> !it.fenced() && it.id() != nodeId)) {
+            reachability.reached(now);
+        }
+        return reachability.isUnreached(now);
+    }
+
+    private void handOver(String reason) {
+        LOG.warn("{} and hands over: node={}", reason, nodeId);
         handingOver = true;
         var _ = CompletableFuture.runAsync(() -> quorum.resign(HANDOVER_TIMEOUT_MS), loop.worker())
                 .whenComplete((_, failure) -> {

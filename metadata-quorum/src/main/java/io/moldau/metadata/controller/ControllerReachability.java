@@ -24,9 +24,25 @@ final class ControllerReachability {
     private final long sessionNanos;
     private boolean handedOver;
     private long handedOverNanos;
+    private long reachedNanos;
 
     ControllerReachability(long sessionNanos) {
         this.sessionNanos = sessionNanos;
+    }
+
+    /// The controller has become active, or another process has reached it.
+    void reached(long nowNanos) {
+        reachedNanos = nowNanos;
+    }
+
+    /// Whether nothing has reached the controller for a session. With all brokers fenced no session ends, so
+    /// [#decide] is never called. A result of true starts another session.
+    boolean isUnreached(long nowNanos) {
+        boolean unreached = nowNanos - reachedNanos >= sessionNanos;
+        if (unreached) {
+            reachedNanos = nowNanos;
+        }
+        return unreached;
     }
 
     /// A result of [Decision#HAND_OVER] counts as an attempt.

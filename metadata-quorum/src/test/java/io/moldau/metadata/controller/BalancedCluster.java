@@ -300,6 +300,11 @@ final class BalancedCluster {
         unreachable = group.leader();
     }
 
+    void blockActiveControllerForVotersToo() {
+        blockActiveController();
+        group.member(unreachable).setReachedByVoter(false);
+    }
+
     int activeController() {
         return group.leader();
     }

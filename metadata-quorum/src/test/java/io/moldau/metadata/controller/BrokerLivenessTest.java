@@ -102,6 +102,19 @@ class BrokerLivenessTest {
     }
 
     @Test
+    void anUnreachableControllerHandsOverWhileAllBrokersAreFenced() {
+        killAll();
+        cluster.runUntil("fenced", 60, () -> fenced().size() == 3);
+        cluster.run(2);
+        int unreachable = cluster.activeController();
+
+        cluster.blockActiveControllerForVotersToo();
+        cluster.run(12);
+
+        assertThat(cluster.activeController()).isNotEqualTo(unreachable);
+    }
+
+    @Test
     void handoversEndWhenAllBrokersAreGone() {
         killAll();
         cluster.runUntil("fenced", 60, () -> fenced().size() == 3);

@@ -45,6 +45,8 @@ public final class SimulatedQuorum implements MetadataQuorum {
     /// An entry of the log; one without a batch marks the beginning of a term.
     private record Entry(int term, @Nullable MetadataBatch batch) {}
 
+    private boolean reachedByVoter = true;
+
     private SimulatedQuorum(Group group, int id, AppliedMetadata applied) {
         this.group = group;
         this.id = id;
@@ -461,6 +463,15 @@ public final class SimulatedQuorum implements MetadataQuorum {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    public void setReachedByVoter(boolean reached) {
+        reachedByVoter = reached;
+    }
+
+    @Override
+    public boolean isReachedByVoter() {
+        return reachedByVoter;
     }
 
     @Override
