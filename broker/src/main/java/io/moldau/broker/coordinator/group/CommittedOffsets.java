@@ -1,6 +1,7 @@
 package io.moldau.broker.coordinator.group;
 
 import io.moldau.broker.coordinator.runtime.Completion;
+import io.moldau.broker.coordinator.runtime.CoordinatorRecord;
 import io.moldau.broker.coordinator.runtime.CoordinatorResult;
 import io.moldau.broker.coordinator.runtime.Reply;
 import io.moldau.broker.coordinator.runtime.ShardMemory;
@@ -83,6 +84,9 @@ final class CommittedOffsets {
 
     private final Supplier<MetadataImage> image;
     private long commits;
+
+    /// By group. Every departure begins an epoch, so for an empty group this is when it became empty.
+    private final Map<String, Long> epochTimesMs = new HashMap<>();
 
     CommittedOffsets(
             Timeline timeline,
@@ -464,8 +468,25 @@ final class CommittedOffsets {
             case ClassicGroup it -> isExpired(it, partition, offset, nowMs);
             case RecordedGroup<?> it ->
                 !it.isSubscribedTo(partition.topic())
-                        && offset.isExpired(offset.commitTimestampMs(), config.offsetsRetentionMs(), nowMs);
+                        && offset.isExpired(retainedSinceMs(it, offset), config.offsetsRetentionMs(), nowMs);
         };
+    }
+
+    /// Members need not repeat an unchanged commit, so the time counts from when the last one left (KIP-211).
+    private long retainedSinceMs(RecordedGroup<?> group, CommittedOffset offset) {
+        long committedMs = offset.commitTimestampMs();
+        return group.isUnused()
+                ? Math.max(committedMs, epochTimesMs.getOrDefault(group.groupId(), committedMs))
+                : committedMs;
+    }
+
+    /// The record with the epoch of a consumer or streams group, or its tombstone, has that time.
+    void epochStored(String groupId, CoordinatorRecord record, long timestampMs) {
+        if (record.isTombstone()) {
+            epochTimesMs.remove(groupId);
+        } else {
+            epochTimesMs.put(groupId, timestampMs);
+        }
     }
 
     private boolean isExpired(ClassicGroup group, TopicPartition partition, CommittedOffset offset, long nowMs) {

@@ -497,6 +497,16 @@ public final class GroupShard implements CoordinatorShard {
     // ---- log ----
 
     @Override
+    public void replay(long producerId, short producerEpoch, CoordinatorRecord record, long timestampMs) {
+        replay(producerId, producerEpoch, record);
+        switch (record.key()) {
+            case ConsumerGroupMetadataKey key -> offsets.epochStored(key.groupId(), record, timestampMs);
+            case StreamsGroupMetadataKey key -> offsets.epochStored(key.groupId(), record, timestampMs);
+            default -> {}
+        }
+    }
+
+    @Override
     public void replay(long producerId, short producerEpoch, CoordinatorRecord record) {
         switch (record.key()) {
             case OffsetCommitKey key -> {

@@ -17,6 +17,13 @@ public interface CoordinatorShard {
     /// @param producerId of the transaction the record belongs to, or -1
     void replay(long producerId, short producerEpoch, CoordinatorRecord record);
 
+    /// What the runtime calls.
+    ///
+    /// @param timestampMs of the record in the log
+    default void replay(long producerId, short producerEpoch, CoordinatorRecord record, long timestampMs) {
+        replay(producerId, producerEpoch, record);
+    }
+
     /// How many bytes of the batch limit the record must leave unused, because a larger one has to follow it.
     default int headroomBytes(CoordinatorRecord record) {
         return 0;

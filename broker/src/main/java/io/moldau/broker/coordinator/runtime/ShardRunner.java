@@ -306,7 +306,8 @@ final class ShardRunner<S extends CoordinatorShard> {
                 shard.replay(
                         transaction == null ? RecordBatch.NO_PRODUCER_ID : transaction.producerId(),
                         transaction == null ? RecordBatch.NO_PRODUCER_EPOCH : transaction.producerEpoch(),
-                        result.records().get(i));
+                        result.records().get(i),
+                        timestamp);
             }
         }
         return true;
@@ -647,7 +648,8 @@ final class ShardRunner<S extends CoordinatorShard> {
                     shard.replay(
                             batch.isTransactional() ? batch.producerId() : RecordBatch.NO_PRODUCER_ID,
                             batch.producerEpoch(),
-                            decoded);
+                            decoded,
+                            record.timestamp());
                 }
                 replayed++;
             }

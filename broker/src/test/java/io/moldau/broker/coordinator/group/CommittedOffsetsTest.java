@@ -235,6 +235,25 @@ class CommittedOffsetsTest {
     }
 
     @Test
+    void theOffsetsOfAQuietConsumerGroupAreRetainedFromItsLastDeparture() {
+        it.run(it.shard().onLoaded(it.nowMs()));
+        it.commit(it.commitRequest("", -1, "t", 0, 7L));
+        int epoch = it.heartbeat(it.joining("a", "t")).memberEpoch();
+        for (long ms = 0; ms < RETENTION_MS + CHECK_MS; ms += 9_000) {
+            it.advance(9_000);
+            epoch = it.heartbeat(it.beat("a", epoch)).memberEpoch();
+        }
+        it.heartbeat(it.beat("a", -1));
+
+        it.advance(RETENTION_MS / 2);
+        it.restart();
+        it.advance(RETENTION_MS / 2 - CHECK_MS);
+        assertThat(it.committed("t", 0)).isEqualTo(7);
+        it.advance(2 * CHECK_MS);
+        assertThat(it.committed("t", 0)).isEqualTo(-1);
+    }
+
+    @Test
     void thePositionOfARedriveStaysAsLongAsItsTopic() {
         String redrive = RedriveGroups.of("workers");
         it.run(it.shard().onLoaded(it.nowMs()));

@@ -54,6 +54,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -119,6 +120,7 @@ final class GroupHarness {
     private final List<RegexQuestion> regexQuestions = new ArrayList<>();
     private GroupShard shard;
     private int descriptionBytes;
+    private final Map<CoordinatorRecord, Long> timesMs = new IdentityHashMap<>();
     private long nowMs = 1_000_000L;
     private long sequence = 1;
     private boolean holding;
@@ -358,8 +360,9 @@ final class GroupHarness {
         if (!result.records().isEmpty()) {
             for (var record : result.records()) {
                 log.add(reread(record));
+                timesMs.put(log.getLast(), nowMs);
                 if (result.replay()) {
-                    shard.replay(-1L, (short) -1, record);
+                    shard.replay(-1L, (short) -1, record, nowMs);
                 }
             }
             sequence++;
@@ -446,7 +449,7 @@ final class GroupHarness {
     GroupShard replayed() {
         var other = new GroupShard(config, random.split(), surroundings);
         for (var record : log) {
-            other.replay(-1L, (short) -1, record);
+            other.replay(-1L, (short) -1, record, timesMs.getOrDefault(record, 0L));
         }
         return other;
     }
