@@ -81,6 +81,10 @@ final class ConsumerGroupPlanner {
             return classic ? known : inEpoch(known, memberEpoch, owned);
         }
         if (!classic && !holder.isClassic() && holder.epoch() != CurrentAssignment.LEFT_STATIC) {
+            if (holder.id().equals(memberId)) {
+                // It has lost the response to its join, or was fenced.
+                return inEpoch(holder, memberEpoch, owned);
+            }
             throw new ApiException(
                     Errors.UNRELEASED_INSTANCE_ID,
                     "Instance " + instanceId + " of group " + draft.groupId() + " is member " + holder.id()

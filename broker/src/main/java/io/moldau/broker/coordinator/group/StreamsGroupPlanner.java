@@ -72,6 +72,10 @@ final class StreamsGroupPlanner {
             return known == null ? StreamsMember.unknown(memberId) : known;
         }
         if (holder.epoch() != CurrentAssignment.LEFT_STATIC) {
+            if (holder.id().equals(memberId)) {
+                // It has lost the response to its join, or was fenced.
+                return holder;
+            }
             throw new ApiException(
                     Errors.UNRELEASED_INSTANCE_ID,
                     "Instance " + instanceId + " of group " + draft.groupId() + " is member " + holder.id()

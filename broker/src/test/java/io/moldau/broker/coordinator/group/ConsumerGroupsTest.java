@@ -302,6 +302,17 @@ class ConsumerGroupsTest {
     }
 
     @Test
+    void aStaticMemberMayRepeatItsJoin() {
+        var first = it.heartbeat(it.joining("a", "t").setInstanceId("i"));
+
+        var again = it.heartbeat(it.joining("a", "t").setInstanceId("i"));
+
+        assertThat(again.errorCode()).isZero();
+        assertThat(again.memberEpoch()).isEqualTo(first.memberEpoch());
+        assertThat(again.assignment()).isNotNull().isEqualTo(first.assignment());
+    }
+
+    @Test
     void anInstanceIsOneMember() {
         it.heartbeat(it.joining("a", "t").setInstanceId("i"));
         assertThat(it.errorOf(it.joining("b", "t").setInstanceId("i"))).isEqualTo(Errors.UNRELEASED_INSTANCE_ID);

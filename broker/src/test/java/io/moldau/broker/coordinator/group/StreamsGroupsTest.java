@@ -199,6 +199,14 @@ class StreamsGroupsTest {
     }
 
     @Test
+    void aStaticMemberMayRepeatItsJoin() {
+        topics(2);
+        it.heartbeat(joining("a", "p").setInstanceId("i"));
+
+        assertThat(active(it.heartbeat(joining("a", "p").setInstanceId("i")))).containsExactly(0, 1);
+    }
+
+    @Test
     void aStaticMemberHasItsTasksBack() {
         topics(2);
         int epoch = it.heartbeat(joining("a", "p").setInstanceId("i")).memberEpoch();
