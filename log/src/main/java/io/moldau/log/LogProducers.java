@@ -130,7 +130,11 @@ final class LogProducers {
     }
 
     void removeExpired(long nowMs) {
-        states.removeExpired(nowMs, environment.producerIdExpirationMs().getAsInt());
+        long aheadMs = nowMs - environment.time().milliseconds();
+        states.removeExpired(
+                nowMs,
+                environment.producerMemory().coarseNowMs() + aheadMs,
+                environment.producerIdExpirationMs().getAsInt());
         noteCount();
     }
 
@@ -244,6 +248,8 @@ final class LogProducers {
         missedTransaction = false;
         newestSnapshot = restored.isEmpty() ? -1 : offset;
         states = restored.orElseGet(ProducerStates::new);
+        states.loadedAt(
+                environment.time().milliseconds(), environment.producerMemory().coarseNowMs());
     }
 
     // ---- snapshots

@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,6 +56,25 @@ class BatchHeadersTest {
         fixture.log().expireProducers(now + 1_000);
         assertThat(fixture.append(BadBatches.withMaxTimestamp(fixture.producerBatch(7, 0, 0, 3), -1)))
                 .isInstanceOf(AppendOutcome.Duplicate.class);
+    }
+
+    @Test
+    void aProducerOfOldEventsExpiresByTheNodesClock() {
+        long dayMs = TimeUnit.DAYS.toMillis(1);
+        ByteBuffer batch = fixture.producerBatch(7, 0, 0, 3);
+        time.advanceMillis(2 * dayMs);
+        fixture.dirs().runMaintenance(time.milliseconds());
+        fixture.append(batch.duplicate());
+
+        fixture.log().expireProducers(time.milliseconds());
+        assertThat(fixture.append(batch.duplicate())).isInstanceOf(AppendOutcome.Duplicate.class);
+        fixture.dirs().close();
+        fixture.reopen();
+        assertThat(fixture.append(batch.duplicate())).isInstanceOf(AppendOutcome.Duplicate.class);
+
+        time.advanceMillis(dayMs);
+        fixture.dirs().runMaintenance(time.milliseconds());
+        assertThat(fixture.append(batch.duplicate())).isInstanceOf(AppendOutcome.Appended.class);
     }
 
     @Test

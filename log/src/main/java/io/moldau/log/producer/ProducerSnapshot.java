@@ -167,8 +167,8 @@ public final class ProducerSnapshot {
                 buffer.getLong());
     }
 
-    /// The states a snapshot holds, without producers that have expired meanwhile; nothing if the bytes are
-    /// damaged.
+    /// The states a snapshot holds, without expired producers other than the latest writers; nothing if the
+    /// bytes are damaged.
     public static Optional<ProducerStates> parse(byte[] content, long nowMs, long expirationMs) {
         return parse(content, nowMs, expirationMs, ProducerMemory.unlimited());
     }
@@ -182,14 +182,12 @@ public final class ProducerSnapshot {
         var states = new ProducerStates();
         long nextFit = 0;
         for (int left = buffer.getInt(); left > 0; left--) {
-            var entry = entryOf(readEntry(buffer));
-            if (!ProducerStates.expired(entry, nowMs, expirationMs)) {
-                states.restore(entry);
-            }
+            states.restore(entryOf(readEntry(buffer)));
             if (states.bytes() > nextFit) {
                 nextFit = memory.fitLoading(states, nowMs);
             }
         }
+        states.evictLoadedIdle(nowMs, expirationMs);
         if (buffer.remaining() >= 8 && buffer.getInt() == EARLIER_MAGIC) {
             for (int left = buffer.getInt(); left > 0 && buffer.remaining() >= 9; left--) {
                 readEarlierBatches(buffer, states.table());

@@ -290,9 +290,10 @@ public final class ProducerStates {
     }
 
     /// Forgets producers that have been silent for long and have no open transaction.
-    public void removeExpired(long nowMs, long expirationMs) {
-        verifications.removeExpired(nowMs, expirationMs);
-        producers.removeIf(entry -> expired(entry, nowMs, expirationMs));
+    /// Their batches' timestamps do not count: a mirror or a backfill writes old events.
+    public void removeExpired(long wallMs, long monotonicMs, long expirationMs) {
+        verifications.removeExpired(wallMs, expirationMs);
+        producers.removeIf(entry -> monotonicMs - entry.seenMs >= expirationMs);
     }
 
     /// The heap that the producers take, with those that wait for the verification of a transaction.
@@ -341,11 +342,6 @@ public final class ProducerStates {
 
     public boolean knows(long producerId) {
         return producers.get(producerId) != null;
-    }
-
-    static boolean expired(ProducerEntry entry, long nowMs, long expirationMs) {
-        return entry.currentTxnFirstOffset == ProducerEntry.NO_TRANSACTION
-                && nowMs - entry.lastTimestamp >= expirationMs;
     }
 
     public boolean isEmpty() {
