@@ -18,6 +18,7 @@ public final class Allowance {
     private final RateWindow window;
     private final long longestNanos;
     private final long burstSeconds;
+    private final int sampleSeconds;
     private final LongAdder throttled = new LongAdder();
     private final LongAdder throttledMs = new LongAdder();
     private volatile double limit;
@@ -31,6 +32,7 @@ public final class Allowance {
         this.clientId = clientId;
         this.window = new RateWindow(samples, TimeUnit.SECONDS.toNanos(sampleSeconds));
         this.burstSeconds = (long) (samples - 1) * sampleSeconds;
+        this.sampleSeconds = sampleSeconds;
         // Time is measured roughly, so one slow request must not shut a client out for long (KIP-124).
         this.longestNanos =
                 key == QuotaKey.REQUEST_PERCENTAGE ? TimeUnit.SECONDS.toNanos(sampleSeconds) : Long.MAX_VALUE;
@@ -81,13 +83,13 @@ public final class Allowance {
         return (int) Math.min(Integer.MAX_VALUE, (nanos + 500_000) / 1_000_000);
     }
 
-    /// Counts what is about to be used if there is enough left; what is larger than the whole allowance of a window
-    /// has to find it unused, since it would never go through else.
+    /// Counts what is about to be used if there is enough left. A large amount only has to find the quota not
+    /// exceeded, since others who share it might never leave that much.
     ///
     /// @return 0, or how long to wait in milliseconds; then nothing was counted
     public int tryUse(long amount, long nowNanos) {
         boolean tooLarge = amount > mostAtOnce();
-        if (tooLarge && window.isEmpty(nowNanos)) {
+        if (amount > 2 * perSample() ? throttleMs(nowNanos) == 0 : tooLarge && window.isEmpty(nowNanos)) {
             window.add(amount, nowNanos);
             return 0;
         }
@@ -97,6 +99,17 @@ public final class Allowance {
             window.add(-amount, nowNanos);
         }
         return tooLarge ? (int) Math.min(waitMs, TimeUnit.NANOSECONDS.toMillis(window.lengthNanos())) : waitMs;
+    }
+
+    /// The size for a response that should fit beside what others use. It is at least a sample's allowance, or
+    /// a client at its quota would get ever smaller responses instead of a pause.
+    public long fitting(long nowNanos) {
+        double spare = window.left(unitsPerSecond(), nowNanos) - perSample();
+        return Math.min(mostAtOnce(), (long) Math.max(perSample(), spare));
+    }
+
+    private double perSample() {
+        return unitsPerSecond() * sampleSeconds;
     }
 
     /// More than this at once is never within the quota.

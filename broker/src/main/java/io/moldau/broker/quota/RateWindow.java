@@ -103,6 +103,14 @@ public final class RateWindow {
         return allowed <= total.nanos() ? 0 : (long) Math.min(Long.MAX_VALUE / 4.0, allowed - total.nanos());
     }
 
+    /// How much more may be used now; negative above the limit.
+    ///
+    /// @param limit a second
+    double left(double limit, long nowNanos) {
+        Total total = total(nowNanos);
+        return limit * total.nanos() / NANOS_PER_SECOND - total.sum();
+    }
+
     /// Whether nothing of what was used still counts.
     public boolean isEmpty(long nowNanos) {
         return total(nowNanos).sum() <= 0;

@@ -190,11 +190,11 @@ public final class FetchHandler implements RequestHandler<FetchRequestData> {
             context.exemptFromQuotas();
             services.partitions().peerActivity().heard(replicaId);
         }
-        // An answer that is larger than all the quota has room for would be held back for ever.
+        // A response that is larger than what others leave of the quota would be held back for ever.
         Allowance quota = context.allowances().fetch();
         int most = Math.min(request.maxBytes(), maxBytes);
         if (quota != null) {
-            most = (int) Math.min(most, quota.mostAtOnce());
+            most = (int) Math.min(most, quota.fitting(services.time().nanoseconds()));
         }
         FetchIsolation isolation = replicaId >= 0
                 ? FetchIsolation.LOG_END
