@@ -27,6 +27,9 @@ final class AbsentFollowers {
     /// For one that is probably restarting, or is fenced and still fetches: listing takes two changes of the metadata.
     static final long LONG_DELAY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    /// A fenced follower of an idle partition fetches it only after each listing, so each return doubles the delay.
+    private static final int MAX_DOUBLINGS = 16;
+
     private List<AbsentReplica> listed = List.of();
     private int partitionEpoch = -1;
     private volatile Set<Integer> withheld = Set.of();
@@ -47,8 +50,12 @@ final class AbsentFollowers {
     }
 
     void onFetch(FollowerPosition follower, long nowNanos) {
-        follower.returned = withholds(follower.brokerId());
-        follower.absentAtNanos = nowNanos + LONG_DELAY_NANOS;
+        boolean returns = withholds(follower.brokerId());
+        if (returns && !follower.returned && follower.returns < MAX_DOUBLINGS) {
+            follower.returns++;
+        }
+        follower.returned = returns;
+        follower.absentAtNanos = nowNanos + (LONG_DELAY_NANOS << follower.returns);
     }
 
     /// The list to propose, null if the metadata has it already or is behind the leader's partition epoch.

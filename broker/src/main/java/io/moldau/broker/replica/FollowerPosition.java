@@ -36,6 +36,9 @@ public final class FollowerPosition {
     /// Whether it has fetched since it was listed.
     boolean returned;
 
+    /// How often it has done so since it was last in sync.
+    byte returns;
+
     private FollowerPosition(int brokerId, long lastFetchNanos, long lastCaughtUpNanos) {
         this.brokerId = brokerId;
         this.lastFetchNanos = lastFetchNanos;

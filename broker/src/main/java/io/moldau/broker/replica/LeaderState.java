@@ -487,7 +487,10 @@ public final class LeaderState {
     private void count() {
         for (FollowerPosition position : positions) {
             position.counts = isCounted(position.brokerId());
-            position.down &= !position.counts;
+            if (position.counts) {
+                position.down = false;
+                position.returns = 0;
+            }
         }
     }
 

@@ -112,14 +112,14 @@ class AbsentFollowersTest {
     }
 
     @Test
-    void aFencedFollowerThatFetchesIsListedAtMostOnceAMinute() {
+    void aFencedFollowerThatFetchesIsListedEverMoreRarely() {
         propose();
         metadata(4, LISTED);
         fetch(10);
         assertThat(proposalAfter(0)).isEmpty();
         metadata(5, List.of());
 
-        assertThat(proposalAfter(LONG_DELAY_NANOS - 1)).isNull();
+        assertThat(proposalAfter(2 * LONG_DELAY_NANOS - 1)).isNull();
         assertThat(proposalAfter(1)).isEqualTo(LISTED);
     }
 }
