@@ -48,6 +48,7 @@ final class HoldHazards {
         return "a share coordinator, which may know of a work queue's unfinished records. Disk use grows."
                 + " Bring all partitions of __share_group_state online, with leaders that this broker can reach."
                 + " Until then kafka-delete-records.sh frees space, and gives up the unfinished records that it deletes."
+                + " It does not work for a compacted topic, which needs more disk space instead."
                 + (groups.isEmpty()
                         ? ""
                         : " Topics that never had moldau.queue.headers wait because of the moldau.share.* settings of"
