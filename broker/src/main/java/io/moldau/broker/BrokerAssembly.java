@@ -188,12 +188,8 @@ public final class BrokerAssembly {
                 directory -> stamps.await(directory).isAtLeast(MoldauVersion.LEVEL_2),
                 node.time());
         var created = new NewReplicas(node.nodeId(), storage.logDirs(), replicas::topicSettings);
-        // The loader must not wait for a disk that hangs. The copy is then late, as it is when its write fails.
         return new MetadataCopy(
-                file,
-                (delta, image) ->
-                        storage.stalls().isStalling() ? MetadataCopy.Urgency.NONE : created.urgency(delta, image),
-                node.background());
+                file, created::urgency, node.background(), node.tasks().awaited());
     }
 
     /// Starts the background work of all components, and registers with the controller.

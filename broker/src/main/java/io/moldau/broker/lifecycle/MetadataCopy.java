@@ -10,8 +10,13 @@ import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import org.slf4j.Logger;
@@ -27,6 +32,9 @@ public final class MetadataCopy implements MetadataPublisher, AutoCloseable {
     /// While the disk hangs, more entries than this are dropped, and a snapshot is written instead.
     private static final long MAX_PENDING_BYTES = 8 << 20;
 
+    /// After that the loader continues as if the write had failed, since the other disks' leaders depend on it.
+    private static final long PATIENCE_SECONDS = 10;
+
     /// What has to be done with a change before the replicas get it.
     public enum Urgency {
         NONE,
@@ -39,6 +47,11 @@ public final class MetadataCopy implements MetadataPublisher, AutoCloseable {
     private final MetadataCopyFile file;
     private final BiFunction<MetadataDelta, MetadataImage, Urgency> urgency;
     private final Executor background;
+    private final Executor awaited;
+
+    /// The last write that the loader has waited for. Owned by the loader.
+    private CompletableFuture<Void> urgentWrite = CompletableFuture.completedFuture(null);
+
     private final AtomicBoolean scheduled = new AtomicBoolean();
     /// Held from taking the pending changes until they are written, which keeps their order.
     private final Object writing = new Object();
@@ -49,8 +62,13 @@ public final class MetadataCopy implements MetadataPublisher, AutoCloseable {
     private long pendingBytes;
     private boolean needsSnapshot;
 
+    /// @param awaited for the writes that the loader waits for
     public MetadataCopy(
-            MetadataCopyFile file, BiFunction<MetadataDelta, MetadataImage, Urgency> urgency, Executor background) {
+            MetadataCopyFile file,
+            BiFunction<MetadataDelta, MetadataImage, Urgency> urgency,
+            Executor background,
+            Executor awaited) {
+        this.awaited = awaited;
         this.file = file;
         this.urgency = urgency;
         this.background = background;
@@ -70,14 +88,31 @@ public final class MetadataCopy implements MetadataPublisher, AutoCloseable {
             return;
         }
         Urgency needed = urgency.apply(delta, newImage);
-        if (needed != Urgency.NONE) {
-            write();
-        }
-        if (needed == Urgency.FSYNC) {
-            file.fsync();
-        } else {
+        boolean written = needed != Urgency.NONE && urgentWrite.isDone() && writeNow(needed == Urgency.FSYNC);
+        if (!written || needed != Urgency.FSYNC) {
             schedule();
         }
+    }
+
+    private boolean writeNow(boolean fsync) {
+        Runnable work = () -> {
+            write();
+            if (fsync) {
+                file.fsync();
+            }
+        };
+        try {
+            urgentWrite = CompletableFuture.runAsync(work, awaited);
+            urgentWrite.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            return true;
+        } catch (TimeoutException _) {
+            LOG.warn("The copy of the metadata is late, because its disk does not respond");
+        } catch (ExecutionException e) {
+            throw new CompletionException(e.getCause());
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        return false;
     }
 
     /// Writes the copy again if that has failed. To be called every few seconds.

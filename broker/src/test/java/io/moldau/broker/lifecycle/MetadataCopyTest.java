@@ -21,6 +21,8 @@ import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.recovery.MetadataCopyFormat;
 import io.moldau.metadata.recovery.RecoverySource;
 import io.moldau.testing.MockTime;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,6 +30,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -38,10 +41,14 @@ class MetadataCopyTest {
     private final MockTime time = new MockTime();
     private final SimulatedStorage disk = new SimulatedStorage(time, new SplittableRandom(1));
     private final ArrayDeque<Runnable> background = new ArrayDeque<>();
+    private Executor awaited = Runnable::run;
     private Urgency urgency = Urgency.NONE;
     private MetadataImage image = TestImages.empty();
     private final MetadataCopy copy = new MetadataCopy(
-            new MetadataCopyFile(4, disk, List.of(DIRECTORY), _ -> true, time), (_, _) -> urgency, background::add);
+            new MetadataCopyFile(4, disk, List.of(DIRECTORY), _ -> true, time),
+            (_, _) -> urgency,
+            background::add,
+            task -> awaited.execute(task));
 
     @BeforeEach
     void nothingIsWrittenBelowLevel2() throws IOException {
@@ -52,6 +59,22 @@ class MetadataCopyTest {
         assertThat(disk.list(DIRECTORY)).isEmpty();
         publish(level(2));
         runBackground();
+    }
+
+    @Test
+    @RunsIn(Part.CI)
+    void theLoaderWaitsOnceForADiskThatHangs() throws IOException {
+        long size = disk.size(FILE);
+        var hung = new ArrayDeque<Runnable>();
+        awaited = hung::add;
+        urgency = Urgency.FSYNC;
+
+        publish(setting("a"));
+        publish(setting("b"));
+
+        assertThat(hung).hasSize(1);
+        runBackground();
+        assertThat(disk.size(FILE)).isGreaterThan(size);
     }
 
     @Test
