@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 class StalledDiskTest {
     /// Each has partition 0 on the disk that hangs, and partition 1 on the other.
     private static final Map<String, List<Integer>> TOPICS =
-            Map.of("alone", List.of(2), "led", List.of(2, 1), "followed", List.of(1, 2));
+            Map.of("alone", List.of(2), "deleted", List.of(2), "led", List.of(2, 1), "followed", List.of(1, 2));
 
     private final Set<String> waitingThreads = ConcurrentHashMap.newKeySet();
     private volatile CountDownLatch gate = new CountDownLatch(0);
@@ -57,6 +57,7 @@ class StalledDiskTest {
                 var other = producer(cluster)) {
             for (String topic : TOPICS.keySet()) {
                 send(other, topic, 0).get();
+                send(other, topic, 1).get();
             }
             var waiting = new ArrayList<Future<RecordMetadata>>();
             gate = new CountDownLatch(1);
@@ -77,6 +78,9 @@ class StalledDiskTest {
                     send(other, topic, 1).get(1, TimeUnit.MINUTES);
                     assertThat(partition(cluster, topic, 1).isr()).hasSize(2);
                 }
+                // Its connection has the append that hangs.
+                send(toAlone, "alone", 1).get(1, TimeUnit.MINUTES);
+                assertThatTopicsCanBeReplaced(cluster);
                 assertThat(cluster.hazards(2).blocksReadiness()).isTrue();
                 assertThat(waiting).noneMatch(Future::isDone);
             } finally {
@@ -89,10 +93,33 @@ class StalledDiskTest {
             }
             assertThat(offsets).isEqualTo(LongStream.rangeClosed(1, 5).boxed().toList());
             Await.until("no hazard", () -> cluster.hazards(2).count(Hazard.LOG_DIRECTORY_STALLED) == 0);
+            try (var fresh = producer(cluster)) {
+                assertThat(send(fresh, "deleted", 0).get(1, TimeUnit.MINUTES).offset())
+                        .isZero();
+            }
             for (String topic : List.of("led", "followed")) {
                 Await.until(
                         "the ISR of " + topic,
                         () -> partition(cluster, topic, 0).isr().size() == 2);
+            }
+        }
+    }
+
+    /// The removal of partition 0 has to wait, and must hold up neither that of partition 1 nor the metadata.
+    private static void assertThatTopicsCanBeReplaced(TestCluster cluster) throws Exception {
+        try (var admin = Admin.create(Map.of("bootstrap.servers", cluster.address(1, "PLAINTEXT")))) {
+            admin.deleteTopics(List.of("deleted")).all().get();
+            var onBroker2 = Map.of(0, List.of(2), 1, List.of(2), 2, List.of(2), 3, List.of(2));
+            admin.createTopics(List.of(new NewTopic("deleted", onBroker2)))
+                    .all()
+                    .get();
+        }
+        try (var fresh = producer(cluster)) {
+            for (int index = 1; index <= 3; index++) {
+                assertThat(send(fresh, "deleted", index)
+                                .get(1, TimeUnit.MINUTES)
+                                .offset())
+                        .isZero();
             }
         }
     }
@@ -143,8 +170,15 @@ class StalledDiskTest {
 
     /// Each record is a batch and a request of its own.
     private static KafkaProducer<String, String> producer(TestCluster cluster) {
-        Map<String, Object> settings =
-                Map.of("bootstrap.servers", cluster.bootstrapServers(), "batch.size", 0, "linger.ms", 0);
+        Map<String, Object> settings = Map.of(
+                "bootstrap.servers",
+                cluster.bootstrapServers(),
+                "batch.size",
+                0,
+                "linger.ms",
+                0,
+                "request.timeout.ms",
+                90_000);
         return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
     }
 

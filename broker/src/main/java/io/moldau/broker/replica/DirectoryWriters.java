@@ -14,7 +14,7 @@ final class DirectoryWriters {
         this.threads = threads;
     }
 
-    /// Whether a write hangs, so that no other thread may touch the directory's logs.
+    /// Whether a write or read hangs, so that no other thread may touch the directory's logs.
     boolean isBlocked() {
         return blocked;
     }

@@ -15,7 +15,7 @@ import io.moldau.wire.protocol.BufferRecords;
 import io.moldau.wire.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -50,13 +50,19 @@ final class LeaderAppends {
         partition.mailbox.write(new WaitingAppend(records, terms, callback));
     }
 
-    /// Runs or is rejected, whichever comes first.
+    private enum Stage {
+        WAITING,
+        RUNNING,
+        RESPONDED
+    }
+
+    /// The callback is called once: with the outcome, or with an error if the disk hangs before that.
     private final class WaitingAppend implements Mailbox.Write {
         private final BufferRecords records;
         private final AppendTerms terms;
         private final AppendCallback callback;
         private final long producerId;
-        private final AtomicBoolean taken = new AtomicBoolean();
+        private final AtomicReference<Stage> stage = new AtomicReference<>(Stage.WAITING);
 
         WaitingAppend(BufferRecords records, AppendTerms terms, AppendCallback callback) {
             this.records = records;
@@ -67,7 +73,7 @@ final class LeaderAppends {
 
         @Override
         public void run() {
-            if (!taken.compareAndSet(false, true)) {
+            if (!stage.compareAndSet(Stage.WAITING, Stage.RUNNING)) {
                 return;
             }
             try {
@@ -75,7 +81,9 @@ final class LeaderAppends {
                 long before = partition.highWatermark();
                 AppendOutcome outcome = append(records.buffer(), terms);
                 afterAppend(outcome, size, before);
-                callback.appended(outcome, partition.role().leaderEpoch());
+                if (stage.compareAndSet(Stage.RUNNING, Stage.RESPONDED)) {
+                    callback.appended(outcome, partition.role().leaderEpoch());
+                }
             } finally {
                 // Not before the callback, which may retain them for another try.
                 records.release();
@@ -85,7 +93,7 @@ final class LeaderAppends {
         /// A client's records hold request memory that all connections share. A coordinator relies on their order.
         @Override
         public void onBlocked() {
-            if (!terms.origin().isClient() || taken.get()) {
+            if (!terms.origin().isClient() || stage.get() == Stage.RESPONDED) {
                 return;
             }
             if (producerId != RecordBatch.NO_PRODUCER_ID) {
@@ -98,7 +106,13 @@ final class LeaderAppends {
                                 Errors.KAFKA_STORAGE_ERROR,
                                 partition.services.time().nanoseconds());
             }
-            if (taken.compareAndSet(false, true)) {
+            Stage before = stage.getAndSet(Stage.RESPONDED);
+            if (before == Stage.RUNNING) {
+                // It may still be appended. The connection's later responses must not wait for that.
+                callback.appended(
+                        rejected(Errors.REQUEST_TIMED_OUT, blocked(partition.topicPartition())),
+                        partition.role().leaderEpoch());
+            } else if (before == Stage.WAITING) {
                 try {
                     partition.traffic().produceFailed();
                     callback.appended(

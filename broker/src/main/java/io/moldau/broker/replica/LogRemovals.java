@@ -2,8 +2,10 @@ package io.moldau.broker.replica;
 
 import io.moldau.common.FaultHandler;
 import io.moldau.common.TopicPartition;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
@@ -19,6 +21,9 @@ final class LogRemovals {
     /// On a healthy disk the logs of a deleted topic are gone when its deletion is acknowledged.
     private static final long PATIENCE_MS = 500;
 
+    /// @param directory of the log, null if there is none
+    private record Removal(Runnable action, @Nullable Path directory) {}
+
     private final Executor background;
     private final FaultHandler faults;
 
@@ -26,7 +31,8 @@ final class LogRemovals {
     private final Object running = new Object();
 
     // Guarded by this. A removal stays in the map until it is done.
-    private final SequencedMap<TopicPartition, Runnable> pending = new LinkedHashMap<>();
+    private final SequencedMap<TopicPartition, Removal> pending = new LinkedHashMap<>();
+    private Set<Path> blocked = Set.of();
     private boolean draining;
     private final Semaphore drained = new Semaphore(0);
 
@@ -35,9 +41,33 @@ final class LogRemovals {
         this.faults = faults;
     }
 
-    void add(TopicPartition partition, Runnable removal) {
+    void add(TopicPartition partition, @Nullable Path directory, Runnable removal) {
         synchronized (this) {
-            pending.put(partition, removal);
+            pending.put(partition, new Removal(removal, directory));
+        }
+        drain();
+    }
+
+    /// Removals in these directories wait, in their order, since one that hangs would hold up all others.
+    void setBlocked(Set<Path> directories) {
+        synchronized (this) {
+            if (blocked.equals(directories)) {
+                return;
+            }
+            blocked = Set.copyOf(directories);
+        }
+        drain();
+    }
+
+    /// Whether [#finish] would wait for a disk that hangs.
+    synchronized boolean isBlocked(TopicPartition partition) {
+        return pending.get(partition) instanceof Removal(Runnable _, Path directory)
+                && directory != null
+                && blocked.contains(directory);
+    }
+
+    private void drain() {
+        synchronized (this) {
             if (draining) {
                 return;
             }
@@ -72,10 +102,10 @@ final class LogRemovals {
             return;
         }
         synchronized (running) {
-            Runnable removal = removalOf(partition);
+            Removal removal = removalOf(partition);
             try {
                 if (removal != null) {
-                    removal.run();
+                    removal.action().run();
                 }
             } catch (RuntimeException e) {
                 faults.handle("removing the log of " + partition, e);
@@ -93,13 +123,15 @@ final class LogRemovals {
         }
     }
 
-    private synchronized @Nullable Runnable removalOf(TopicPartition partition) {
+    private synchronized @Nullable Removal removalOf(TopicPartition partition) {
         return pending.get(partition);
     }
 
     private synchronized @Nullable TopicPartition next() {
-        if (!pending.isEmpty()) {
-            return pending.firstEntry().getKey();
+        for (TopicPartition partition : pending.keySet()) {
+            if (!isBlocked(partition)) {
+                return partition;
+            }
         }
         draining = false;
         drained.release();

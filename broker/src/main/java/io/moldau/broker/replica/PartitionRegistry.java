@@ -152,10 +152,12 @@ public final class PartitionRegistry implements AutoCloseable {
         }
     }
 
-    /// Writes hang in these directories and no others. Their partitions reject requests, those that wait included.
+    /// Writes or reads hang in these directories and no others. Their partitions reject requests, those that wait
+    /// included.
     /// To be repeated while any does, since a request may be on its way in.
     public void setBlocked(Set<Path> directories) {
         services.writers().forEach((directory, writers) -> writers.setBlocked(directories.contains(directory)));
+        removals.setBlocked(directories);
         for (Partition partition : directories.isEmpty() ? List.<Partition>of() : onlinePartitions()) {
             if (partition.mailbox.isBlocked()) {
                 partition.mailbox.notifyBlocked();
@@ -336,6 +338,13 @@ public final class PartitionRegistry implements AutoCloseable {
         if (now instanceof HostedPartition.Offline) {
             return null;
         }
+        if (removals.isBlocked(id.topicPartition())) {
+            openRetries.failed(id.topicPartition());
+            hosted.put(
+                    id.topicPartition(),
+                    new HostedPartition.Offline("an earlier log of that name is on a disk that does not respond"));
+            return null;
+        }
         removals.finish(id.topicPartition());
         finishTrashing(TrashNames.of(id.topicId(), id.partition()));
         if (locations.isInFailedDirectory(id, registration)) {
@@ -421,7 +430,7 @@ public final class PartitionRegistry implements AutoCloseable {
     private void forgetIfInFailedDirectory(TopicPartition partition) {
         if (logs.get(partition) instanceof PartitionLog log && locations.isOffline(log.logDir())) {
             removals.finish(partition);
-            removals.add(partition, () -> removeFiles(partition, logs::setAside));
+            addRemoval(partition, () -> removeFiles(partition, logs::setAside));
         }
     }
 
@@ -441,7 +450,7 @@ public final class PartitionRegistry implements AutoCloseable {
         };
         if (!remove(partition, move)) {
             removals.finish(partition);
-            removals.add(partition, () -> removeFiles(partition, move));
+            addRemoval(partition, () -> removeFiles(partition, move));
         }
     }
 
@@ -463,7 +472,7 @@ public final class PartitionRegistry implements AutoCloseable {
 
     /// Deletes a log of the trash, or sets it aside. Removals run in order, so the log has arrived by then.
     void dropTrashed(TopicPartition name, boolean delete) {
-        removals.add(name, () -> removeFiles(name, delete ? logs.trash()::purge : logs.trash()::setAside));
+        addRemoval(name, () -> removeFiles(name, delete ? logs.trash()::purge : logs.trash()::setAside));
     }
 
     /// @return whether the replica was online, so that `files` is called
@@ -473,13 +482,22 @@ public final class PartitionRegistry implements AutoCloseable {
         HostedPartition gone = hosted.remove(partition);
         if (gone instanceof HostedPartition.Online(Partition it)) {
             it.retire(Errors.NOT_LEADER_OR_FOLLOWER);
-            removals.add(partition, () -> {
+            addRemoval(partition, () -> {
                 // An event loop that is still inside with earlier appends must not find the log locked for an fsync.
                 var _ = it.whilePaused(() -> Boolean.TRUE);
                 removeFiles(partition, files);
             });
         }
         return gone instanceof HostedPartition.Online;
+    }
+
+    /// @param name of a log, or of one that is in the trash or on its way there
+    private void addRemoval(TopicPartition name, Runnable removal) {
+        PartitionLog log = logs.get(trashing.getOrDefault(name, name));
+        if (log == null && TrashNames.topicId(name.topic()) instanceof Uuid topicId) {
+            log = logs.trash().get(topicId, name.partition());
+        }
+        removals.add(name, log == null ? null : log.logDir(), removal);
     }
 
     private static void removeFiles(TopicPartition partition, Consumer<TopicPartition> files) {

@@ -13,6 +13,9 @@ public interface BackgroundTasks {
     /// The shared threads that may wait for the disk.
     Executor background();
 
+    /// Doubles the threads of [#background], all of which may be waiting for a disk that hangs. Any thread.
+    default void setSpareThreads(boolean wanted) {}
+
     /// As [#background], for work that its submitter blocks on. The simulator cannot block, and runs it at once.
     Executor awaited();
 

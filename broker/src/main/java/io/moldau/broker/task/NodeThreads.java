@@ -28,7 +28,8 @@ public final class NodeThreads implements BackgroundTasks {
     private final Closings closings;
     private final Time time;
     private final FaultHandler faults;
-    private final Executor background;
+    private final int backgroundThreads;
+    private final ThreadPoolExecutor background;
     private @Nullable ScheduledExecutorService maintenance;
 
     /// @param closings ends the threads
@@ -37,12 +38,20 @@ public final class NodeThreads implements BackgroundTasks {
         this.closings = closings;
         this.time = time;
         this.faults = faults;
+        this.backgroundThreads = backgroundThreads;
         this.background = pool("background", backgroundThreads);
     }
 
     @Override
     public Executor background() {
         return background;
+    }
+
+    @Override
+    public void setSpareThreads(boolean wanted) {
+        // With an unbounded queue only the core size counts, and it must not exceed the maximum.
+        background.setMaximumPoolSize(2 * backgroundThreads);
+        background.setCorePoolSize(wanted ? 2 * backgroundThreads : backgroundThreads);
     }
 
     @Override
@@ -53,7 +62,7 @@ public final class NodeThreads implements BackgroundTasks {
     /// The threads end when there is nothing to do; what waits for them is bounded by the requests that may be in
     /// progress.
     @Override
-    public Executor pool(String name, int threads) {
+    public ThreadPoolExecutor pool(String name, int threads) {
         ThreadPoolExecutor executor = new ThreadPoolExecutor(
                 threads, threads, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), thread(name));
         executor.allowCoreThreadTimeOut(true);

@@ -81,6 +81,7 @@ public final class LogDirs implements AutoCloseable {
     private final Map<TopicPartition, Path> preferred;
 
     private volatile Set<Path> cordoned = Set.of();
+    private volatile Set<Path> stalled = Set.of();
     private volatile RemovalGate removalGate = RemovalGate.OPEN;
 
     private LogDirs(LogEnvironment environment, LogDirsConfig config) {
@@ -396,6 +397,11 @@ public final class LogDirs implements AutoCloseable {
             return directoryAt(wanted);
         }
         var online = directories.stream().filter(LogDirectory::isOnline).toList();
+        var responding =
+                online.stream().filter(it -> !stalled.contains(it.path())).toList();
+        if (!responding.isEmpty()) {
+            online = responding;
+        }
         if (online.size() == 1) {
             return online.getFirst();
         }
@@ -448,6 +454,11 @@ public final class LogDirs implements AutoCloseable {
     /// These directories get no new replicas from now on (KIP-1066).
     public void cordon(Set<Path> directories) {
         cordoned = Set.copyOf(directories);
+    }
+
+    /// The disks of these directories hang, so new replicas go to any other, even a cordoned one.
+    public void setStalled(Set<Path> directories) {
+        stalled = Set.copyOf(directories);
     }
 
     public boolean isCordoned(Path directory) {

@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.LongAdder;
 /// Counts the pending calls of each log directory, so that a disk that hangs is noticed. Thread-safe.
 public final class WatchedStorage implements LogStorage {
 
-    /// @param quick writes, opens and look-ups, which the page cache serves
-    /// @param slow reads, fsyncs and deletions, which can take many seconds on a disk that works
+    /// @param quick writes, reads, opens and look-ups
+    /// @param slow fsyncs, deletions and calls for whole files, which can take many seconds on a disk that works
     public record Calls(PendingCalls quick, PendingCalls slow) {
         private Calls() {
             this(new PendingCalls(), new PendingCalls());
@@ -212,7 +212,7 @@ public final class WatchedStorage implements LogStorage {
 
         @Override
         public int read(ByteBuffer target, long position) throws IOException {
-            LongAdder pending = calls.slow.begin();
+            LongAdder pending = calls.quick.begin();
             try {
                 return file.read(target, position);
             } finally {

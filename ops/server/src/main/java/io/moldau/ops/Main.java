@@ -3,6 +3,7 @@ package io.moldau.ops;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.lifecycle.StartException;
 import io.moldau.common.config.ConfigException;
+import io.moldau.common.hazard.Hazard;
 import io.moldau.ops.logging.LoggingProvider;
 import io.moldau.ops.settings.Findings;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ public final class Main {
 
     private static final int CANNOT_START = 1;
     private static final int WRONG_USE = 2;
+    private static final Duration STALLED_STOP_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(2);
 
     private Main() {}
@@ -97,8 +99,20 @@ public final class Main {
     }
 
     private static void stop(AdministeredNode node) {
-        node.close();
-        ProcessOutput.status("Moldau has stopped.");
+        Thread closing = Thread.ofPlatform().name("moldau-close").daemon().start(() -> {
+            node.close();
+            ProcessOutput.status("Moldau has stopped.");
+        });
+        try {
+            for (Duration wait = STALLED_STOP_TIMEOUT; !closing.join(wait); wait = Duration.ofSeconds(1)) {
+                if (node.hazards().count(Hazard.LOG_DIRECTORY_STALLED) > 0) {
+                    ProcessOutput.error("A log directory does not respond, so Moldau ends without a clean shutdown.");
+                    return;
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     private static void refuse(String message, int status) {

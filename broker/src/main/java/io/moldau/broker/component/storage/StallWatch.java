@@ -26,7 +26,7 @@ public final class StallWatch implements AutoCloseable {
     @FunctionalInterface
     public interface Listener {
         /// @param stalled the directories where any call hangs
-        /// @param blocked those of them where a write does
+        /// @param blocked those of them where a write or read does
         void onStall(Set<Path> stalled, Set<Path> blocked);
     }
 
@@ -36,7 +36,7 @@ public final class StallWatch implements AutoCloseable {
     private final Time time;
     private final Timer timer;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
-    private volatile boolean stalling;
+    private boolean stalling;
     private volatile boolean closed;
 
     StallWatch(WatchedStorage storage, List<Path> directories, Hazards hazards, Time time, Timer timer) {
@@ -49,11 +49,6 @@ public final class StallWatch implements AutoCloseable {
 
     public void addListener(Listener listener) {
         listeners.add(listener);
-    }
-
-    /// Whether any directory is stalled. Any thread.
-    public boolean isStalling() {
-        return stalling;
     }
 
     void start() {
@@ -88,14 +83,15 @@ public final class StallWatch implements AutoCloseable {
         }
     }
 
-    private String describe(Path directory, boolean blocked) {
+    private static String describe(Path directory, boolean blocked) {
         return (blocked
-                        ? "A write or file operation in " + directory + " has not returned for " + BLOCKED_SECONDS
-                        : "An fsync, read or deletion in " + directory + " has not returned for " + SLOW_SECONDS)
+                        ? "A write, read or file operation in " + directory + " has not returned for " + BLOCKED_SECONDS
+                        : "An fsync or deletion in " + directory + " has not returned for " + SLOW_SECONDS)
                 + " s. Other in-sync replicas take over its leaders, and partitions without one can be unavailable."
                 + " Retention, compaction and tiering can pause on this whole broker. Check the disk and the kernel"
-                + " log. The directory is used again when the disk responds. If it does not, stop the broker"
-                + (directories.size() > 1 ? ", and start it without that directory in log.dirs." : ".");
+                + " log. The directory is used again when the disk responds. If it does not, stop the broker and repair"
+                + " the disk. Do not start without this directory while it has the metadata log or a partition's only"
+                + " replica: such a partition would restart empty.";
     }
 
     @Override
