@@ -7,6 +7,8 @@ import io.moldau.broker.request.RequestRouter;
 import io.moldau.broker.share.ShareGroupSettings;
 import io.moldau.broker.share.ShareSessions;
 import io.moldau.broker.transaction.TransactionVerification;
+import io.moldau.common.memory.MemoryShare;
+import io.moldau.common.memory.MemoryUse;
 import io.moldau.common.time.Time;
 import io.moldau.wire.message.DeleteRecordsRequestData;
 import io.moldau.wire.message.FetchRequestData;
@@ -69,7 +71,15 @@ public final class DataApis {
     }
 
     /// What the APIs of share consumers need besides.
-    public record ShareServices(ShareSessions sessions, ShareGroupSettings settings) {}
+    ///
+    /// @param responses also counts the records that fetches have loaded and not sent yet
+    public record ShareServices(ShareSessions sessions, ShareGroupSettings settings, MemoryShare responses) {
+
+        /// Without a limit on memory.
+        public ShareServices(ShareSessions sessions, ShareGroupSettings settings) {
+            this(sessions, settings, MemoryShare.unlimited(MemoryUse.RESPONSES));
+        }
+    }
 
     public static void register(RequestRouter.Builder router, Services services) {
         router.on(
@@ -109,7 +119,8 @@ public final class DataApis {
                 share.settings(),
                 services.diskThreads(),
                 new FileReads(services.memory()),
-                services.time());
+                services.time(),
+                share.responses());
         router.on(
                         ApiKey.SHARE_FETCH,
                         ShareFetchRequestData.class,

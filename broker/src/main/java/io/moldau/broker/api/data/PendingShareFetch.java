@@ -24,6 +24,7 @@ import io.moldau.broker.share.ShareSessions;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
+import io.moldau.common.memory.MemoryShare;
 import io.moldau.common.time.Time;
 import io.moldau.wire.protocol.MalformedMessageException;
 import io.moldau.wire.protocol.RecordBytes;
@@ -57,7 +58,8 @@ final class PendingShareFetch implements PartitionWatcher {
             ShareGroupSettings settings,
             Executor readers,
             FileReads files,
-            Time time) {}
+            Time time,
+            MemoryShare responses) {}
 
     /// @param maxBytes of the answer, a first batch that is larger excepted
     record Terms(int maxWaitMs, int minBytes, int maxBytes, Demand demand) {}
@@ -98,6 +100,9 @@ final class PendingShareFetch implements PartitionWatcher {
     private final Map<PartitionId, CompletableFuture<Answer>> counted = new HashMap<>();
 
     private boolean watching;
+
+    /// What the response's records count for until the connection counts them. Owned by whoever runs.
+    private long reservedBytes;
 
     /// Of the last look: a batch has to be verified by a reader thread, or one was passed over.
     private boolean needsReader;
@@ -198,6 +203,7 @@ final class PendingShareFetch implements PartitionWatcher {
                     "Share fetch failed peer={} correlationId={}", context.clientAddress(), context.correlationId(), e);
             if (state.getAndSet(DONE) != DONE) {
                 unwatch();
+                services.responses().release(reservedBytes);
                 context.disconnect("share fetch failed: " + e);
             }
         }
@@ -242,14 +248,15 @@ final class PendingShareFetch implements PartitionWatcher {
             return;
         }
         unwatch();
-        ShareRequests.whenDone(
-                context, CompletableFuture.allOf(counted.values().toArray(new CompletableFuture<?>[0])), _ -> {
-                    if (deadline != null) {
-                        deadline.cancel();
-                    }
-                    counted.forEach((id, result) -> answer.counted(id, result.join()));
-                    context.respond(answer.build(lockMs()));
-                });
+        var stored = CompletableFuture.allOf(counted.values().toArray(new CompletableFuture<?>[0]))
+                .whenComplete((_, _) -> services.responses().release(reservedBytes));
+        ShareRequests.whenDone(context, stored, _ -> {
+            if (deadline != null) {
+                deadline.cancel();
+            }
+            counted.forEach((id, result) -> answer.counted(id, result.join()));
+            context.respond(answer.build(lockMs()));
+        });
     }
 
     private void unwatch() {
@@ -343,7 +350,9 @@ final class PendingShareFetch implements PartitionWatcher {
         int left = wanted;
         long loaded = 0;
         for (Source source : sources) {
-            if (left <= 0 || needsReader || (loaded > 0 && loaded >= terms.maxBytes())) {
+            // A connection that is closed for memory would cost each of its records a delivery.
+            boolean isShort = reservedBytes > 0 && !services.responses().fits(READ_BYTES);
+            if (left <= 0 || needsReader || isShort || (loaded > 0 && loaded >= terms.maxBytes())) {
                 break;
             }
             QueuePartition queue = source.queue();
@@ -474,6 +483,8 @@ final class PendingShareFetch implements PartitionWatcher {
     }
 
     private int deliver(Source source, RecordBytes records, List<AcquiredRecords> acquired) {
+        reservedBytes += records.sizeInBytes();
+        services.responses().reserve(records.sizeInBytes());
         answer.acquired(source.id(), records, acquired);
         if (services.settings().isDeliveryCountStrict()) {
             counted.put(source.id(), source.share().countDelivery(acquired));

@@ -13,6 +13,7 @@ import io.moldau.broker.share.ShareGroupState;
 import io.moldau.broker.share.SharePartition;
 import io.moldau.broker.share.SharePartitions;
 import io.moldau.broker.share.ShareSessions;
+import io.moldau.common.memory.MemoryShare;
 import io.moldau.common.memory.MemoryUse;
 
 /// What a broker does for share groups as the leader of partitions, put together.
@@ -21,9 +22,11 @@ public final class ShareDeliveryComponent implements Component {
     private final DataApis.Services data;
     private final ShareGroupSettings settings;
     private final ShareSessions sessions;
+    private final MemoryShare responses;
 
     /// @param state what the groups remember
     public ShareDeliveryComponent(NodeContext node, DataApis.Services data, ShareGroupState state) {
+        this.responses = node.platform().memory().share(MemoryUse.RESPONSES);
         this.data = data;
         this.settings = new DynamicShareGroupSettings(node.resolver(), node::image);
         var counters = new ShareCounters();
@@ -69,6 +72,6 @@ public final class ShareDeliveryComponent implements Component {
 
     @Override
     public void addRoutes(RequestRouter.Builder routes) {
-        DataApis.registerShare(routes, data, new DataApis.ShareServices(sessions, settings));
+        DataApis.registerShare(routes, data, new DataApis.ShareServices(sessions, settings, responses));
     }
 }

@@ -232,7 +232,10 @@ public final class DataNode implements AutoCloseable {
                 ReadReplicas.LEADER_ONLY,
                 TestVerification.withoutCoordinator(partitions));
         DataApis.register(router, services);
-        DataApis.registerShare(router, services, new DataApis.ShareServices(shareSessions, shareSettings));
+        DataApis.registerShare(
+                router,
+                services,
+                new DataApis.ShareServices(shareSessions, shareSettings, budget.share(MemoryUse.RESPONSES)));
         TransactionApis.register(
                 router,
                 IdleTransactions.coordinator(

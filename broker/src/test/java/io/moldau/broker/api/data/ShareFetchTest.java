@@ -13,6 +13,8 @@ import io.moldau.broker.share.ShareGroupSettings.OffsetReset;
 import io.moldau.broker.share.ShareSession;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
+import io.moldau.common.memory.MemoryShare;
+import io.moldau.common.memory.MemoryUse;
 import io.moldau.log.AppendOutcome;
 import io.moldau.log.BadBatches;
 import io.moldau.log.LogConfig;
@@ -91,11 +93,15 @@ class ShareFetchTest {
     }
 
     private void produce(ByteBuffer batch) {
+        produce("t", batch);
+    }
+
+    private void produce(String topic, ByteBuffer batch) {
         var request = new ProduceRequestData()
                 .setAcks((short) 1)
                 .setTimeoutMs(5000)
                 .setTopicData(List.of(new TopicProduceData()
-                        .setName("t")
+                        .setName(topic)
                         .setPartitionData(
                                 List.of(new PartitionProduceData().setIndex(0).setRecords(HeapRecords.of(batch))))));
         try (var producer = new RawClient(node.address())) {
@@ -186,6 +192,26 @@ class ShareFetchTest {
     private void storeBefore(ByteBuffer bad, int goodRecords) {
         BadBatches.store(node.partition("t", 0).log(), bad);
         produce(goodRecords);
+    }
+
+    @Test
+    void aResponseIsSmallerWhileMemoryIsShort() {
+        var request = request("a", 0);
+        var topics = new ArrayList<>(request.topics());
+        topics.add(new FetchTopic()
+                .setTopicId(node.createTopic("u", 1))
+                .setPartitions(List.of(new FetchPartition().setPartitionIndex(0))));
+        call(request.setTopics(topics).setMaxWaitMs(200));
+        for (String topic : List.of("t", "u")) {
+            produce(topic, new BatchBuilder().append(1000, null, new byte[100]).build());
+        }
+        MemoryShare responses = node.memory.share(MemoryUse.RESPONSES);
+        long others = responses.limit() - 100_000;
+        responses.reserve(others);
+
+        assertThat(fetch("a", 1)).containsExactly("0-0 x1");
+        assertThat(fetch("a", 2)).containsExactly("0-0 x1");
+        Await.until("the release", () -> responses.used() == others);
     }
 
     @Test
