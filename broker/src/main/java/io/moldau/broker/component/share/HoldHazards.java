@@ -51,9 +51,9 @@ final class HoldHazards {
                 + " It does not work for a compacted topic, which needs more disk space instead."
                 + (groups.isEmpty()
                         ? ""
-                        : " Topics that never had moldau.queue.headers wait because of the moldau.share.* settings of"
-                                + " the groups " + names(groups) + ". To give up their records, remove those settings,"
-                                + " and restart this broker if the hazard stays for over two minutes.");
+                        : " Topics that never had moldau.queue.headers wait only because of group settings. To give up"
+                                + " their records, remove the moldau.share.* settings from the groups " + names(groups)
+                                + ", and restart this broker if the hazard stays for over two minutes.");
     }
 
     private static String queue(String group) {
