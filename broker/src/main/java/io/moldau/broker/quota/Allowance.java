@@ -83,13 +83,13 @@ public final class Allowance {
         return (int) Math.min(Integer.MAX_VALUE, (nanos + 500_000) / 1_000_000);
     }
 
-    /// Counts what is about to be used if there is enough left. A large amount only has to find the quota not
-    /// exceeded, since others who share it might never leave that much.
+    /// Counts what is about to be used if there is enough left; what is larger than the whole allowance of a window
+    /// has to find it unused, since it would never go through else.
     ///
     /// @return 0, or how long to wait in milliseconds; then nothing was counted
     public int tryUse(long amount, long nowNanos) {
         boolean tooLarge = amount > mostAtOnce();
-        if (amount > 2 * perSample() ? throttleMs(nowNanos) == 0 : tooLarge && window.isEmpty(nowNanos)) {
+        if (tooLarge && window.isEmpty(nowNanos)) {
             window.add(amount, nowNanos);
             return 0;
         }

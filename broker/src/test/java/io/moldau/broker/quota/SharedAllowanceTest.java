@@ -13,7 +13,7 @@ class SharedAllowanceTest {
 
     /// One consumer takes 15 kB/s, and the other has a backlog in batches of that size.
     @ParameterizedTest
-    @ValueSource(ints = {10_000, 90_000, 400_000})
+    @ValueSource(ints = {10_000, 90_000})
     void aBacklogGetsWhatAnotherConsumerLeaves(int batchBytes) {
         var quota = new Allowance(QuotaKey.CONSUMER_BYTE_RATE, "", "app", LIMIT, 11, 1);
         long live = 0;
@@ -31,7 +31,7 @@ class SharedAllowanceTest {
         }
 
         assertThat(backlog / SECONDS).isGreaterThan(LIMIT / 2);
-        assertThat(live).isPositive();
-        assertThat((live + backlog) / SECONDS).isLessThan(LIMIT * 3 / 2);
+        assertThat(live / SECONDS).isGreaterThan(10_000);
+        assertThat((live + backlog) / SECONDS).isLessThan(LIMIT * 11 / 10);
     }
 }

@@ -110,12 +110,12 @@ class ProducerStatesTest {
     @Test
     void expiryForgetsOnlyIdleProducersWithoutATransaction() {
         send(0, 0, 1, true);
-        states.removeExpired(0, 1000 + 100, 100);
+        states.removeExpired(1000 + 100, 100);
         assertThat(states.size()).isOne();
         end(0, true, 1);
-        states.removeExpired(0, 1000 + 99, 100);
+        states.removeExpired(1000 + 99, 100);
         assertThat(states.size()).isOne();
-        states.removeExpired(0, 1000 + 100, 100);
+        states.removeExpired(1000 + 100, 100);
         assertThat(states.isEmpty()).isTrue();
     }
 
