@@ -78,6 +78,17 @@ class BatchHeadersTest {
     }
 
     @Test
+    void theProducersOfAnOldSnapshotDoNotReturn() {
+        fixture.append(fixture.producerBatch(7, 0, 0, 3));
+        fixture.dirs().close();
+        time.advanceMillis(TimeUnit.DAYS.toMillis(1));
+
+        fixture.reopen();
+
+        assertThat(fixture.append(fixture.producerBatch(7, 0, 0, 3))).isInstanceOf(AppendOutcome.Appended.class);
+    }
+
+    @Test
     void aLowHeaderDoesNotHideARecordFromTheFuture() {
         var batch = BadBatches.withMaxTimestamp(BadBatches.valid(Compression.NONE, now, now + 86_400_000), now);
         assertThat(((AppendOutcome.Rejected) fixture.append(batch)).error()).isEqualTo(Errors.INVALID_TIMESTAMP);

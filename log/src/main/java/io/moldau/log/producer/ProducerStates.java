@@ -290,10 +290,17 @@ public final class ProducerStates {
     }
 
     /// Forgets producers that have been silent for long and have no open transaction.
-    /// Their batches' timestamps do not count: a mirror or a backfill writes old events.
+    /// Both clocks must agree: a mirror writes old timestamps, and the node's coarse clock can stand still.
     public void removeExpired(long wallMs, long monotonicMs, long expirationMs) {
         verifications.removeExpired(wallMs, expirationMs);
-        producers.removeIf(entry -> monotonicMs - entry.seenMs >= expirationMs);
+        producers.removeIf(
+                entry -> wallMs - entry.lastTimestamp >= expirationMs && monotonicMs - entry.seenMs >= expirationMs);
+    }
+
+    /// The same by the batches' timestamps alone, for states that are known to have had no append for that long.
+    public void removeExpired(long nowMs, long expirationMs) {
+        verifications.removeExpired(nowMs, expirationMs);
+        producers.removeIf(entry -> nowMs - entry.lastTimestamp >= expirationMs);
     }
 
     /// The heap that the producers take, with those that wait for the verification of a transaction.

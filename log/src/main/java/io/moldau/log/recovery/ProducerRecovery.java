@@ -114,6 +114,10 @@ public final class ProducerRecovery {
             var content = DerivedFiles.readAll(storage, path);
             var parsed = ProducerSnapshot.parse(content, nowMs, expirationMs, memory);
             if (parsed.isPresent() && isOwn(content, offset)) {
+                // A quiet log keeps its snapshot, whose latest writers would otherwise return at every start.
+                if (!parsed.get().isEmpty() && nowMs - storage.lastModifiedMs(path) >= expirationMs) {
+                    parsed.get().removeExpired(nowMs, expirationMs);
+                }
                 return new Replay(parsed.get(), logStartOffset, offset, rebuiltFrom, nowMs);
             }
             LOG.warn("Ignoring a producer snapshot that is corrupt or not that of this log file={}", path);
