@@ -47,6 +47,8 @@ import org.jspecify.annotations.Nullable;
 /// stable offsets is told to come back meanwhile (KIP-447).
 final class CommittedOffsets {
 
+    private static final long REBALANCE_GRACE_MS = 3_600_000;
+
     /// From these versions on clients know GROUP_ID_NOT_FOUND and STALE_MEMBER_EPOCH.
     private static final int PRECISE_ERRORS_VERSION = 9;
 
@@ -472,12 +474,12 @@ final class CommittedOffsets {
         };
     }
 
-    /// Members need not repeat an unchanged commit, so the time counts from when the last one left (KIP-211).
+    /// Members need not repeat an unchanged commit, so the time counts from when the last one left (KIP-211). They
+    /// also return one by one, so nothing expires soon after a rebalance.
     private long retainedSinceMs(RecordedGroup<?> group, CommittedOffset offset) {
         long committedMs = offset.commitTimestampMs();
-        return group.isUnused()
-                ? Math.max(committedMs, epochTimesMs.getOrDefault(group.groupId(), committedMs))
-                : committedMs;
+        long shortenedByMs = group.isUnused() ? 0 : Math.max(0, config.offsetsRetentionMs() - REBALANCE_GRACE_MS);
+        return Math.max(committedMs, epochTimesMs.getOrDefault(group.groupId(), committedMs) - shortenedByMs);
     }
 
     /// The record with the epoch of a consumer or streams group, or its tombstone, has that time.

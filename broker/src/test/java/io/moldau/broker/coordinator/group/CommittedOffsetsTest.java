@@ -244,6 +244,12 @@ class CommittedOffsetsTest {
             epoch = it.heartbeat(it.beat("a", epoch)).memberEpoch();
         }
         it.heartbeat(it.beat("a", -1));
+        it.heartbeat(it.joining("b", "u"));
+        it.advance(CHECK_MS);
+        assertThat(it.committed("t", 0))
+                .as("beside a member that reads another topic")
+                .isEqualTo(7);
+        it.heartbeat(it.beat("b", -1));
 
         it.advance(RETENTION_MS / 2);
         it.restart();
