@@ -1,5 +1,6 @@
 package io.moldau.broker.replica;
 
+import io.moldau.broker.metadata.TopicNames;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.FaultHandler;
@@ -152,15 +153,20 @@ public final class PartitionRegistry implements AutoCloseable {
         }
     }
 
-    /// Writes or reads hang in these directories and no others. Their partitions reject requests, those that wait
-    /// included.
-    /// To be repeated while any does, since a request may be on its way in.
-    public void setBlocked(Set<Path> directories) {
-        services.writers().forEach((directory, writers) -> writers.setBlocked(directories.contains(directory)));
-        removals.setBlocked(directories);
-        for (Partition partition : directories.isEmpty() ? List.<Partition>of() : onlinePartitions()) {
+    /// To be repeated while any directory is stalled, since a request may be on its way in.
+    ///
+    /// @param stalled the directories where any call hangs; their removals wait
+    /// @param blocked those where a write or read does; their partitions reject requests, those that wait included
+    public void setStalled(Set<Path> stalled, Set<Path> blocked) {
+        services.writers().forEach((directory, writers) -> writers.setBlocked(blocked.contains(directory)));
+        removals.setBlocked(stalled);
+        for (Partition partition : blocked.isEmpty() ? List.<Partition>of() : onlinePartitions()) {
             if (partition.mailbox.isBlocked()) {
                 partition.mailbox.notifyBlocked();
+                // A response that waits for followers holds up its connection. Coordinators have their own timeouts.
+                if (!TopicNames.isInternal(partition.topicPartition().topic())) {
+                    partition.leadership().highWaits.end(Long.MAX_VALUE, Errors.REQUEST_TIMED_OUT);
+                }
             }
         }
     }

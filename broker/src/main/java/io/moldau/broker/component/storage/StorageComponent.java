@@ -233,7 +233,6 @@ public final class StorageComponent implements Component {
     private synchronized void directoriesStalled(Set<Path> now) {
         stalled = now;
         logDirs.setStalled(now);
-        node.tasks().setSpareThreads(!now.isEmpty());
         reportUnwritable();
     }
 
