@@ -101,7 +101,7 @@ final class PendingShareFetch implements PartitionWatcher {
 
     private boolean watching;
 
-    /// What the response's records count for until the connection counts them. Owned by whoever runs.
+    /// Response memory reserved for the loaded records until the response is built. Accessed by one thread at a time.
     private long reservedBytes;
 
     /// Of the last look: a batch has to be verified by a reader thread, or one was passed over.
