@@ -2,6 +2,7 @@ package io.moldau.broker.coordinator.runtime;
 
 import io.moldau.common.memory.Claim;
 import io.moldau.common.memory.MemoryBudget;
+import io.moldau.common.memory.MemoryShare;
 import io.moldau.common.memory.MemoryUse;
 
 /// Counts one kind of state of the shards of one internal topic in the node's budget. Thread-safe.
@@ -45,7 +46,7 @@ public final class CoordinatorMemory {
         return budget.admits(use, claim, (long) (bytes * failoverFactor));
     }
 
-    String refuse() {
-        return budget.share(use).refuse();
+    MemoryShare share() {
+        return budget.share(use);
     }
 }

@@ -41,7 +41,16 @@ public final class ShardMemory {
 
     /// Counts a refusal, and returns its cause and remedy.
     public String refuse() {
-        return node.refuse();
+        return node.share().refuse();
+    }
+
+    /// Whether all shards of the node together use more than that much of their share.
+    public boolean isShareAbove(int percent) {
+        return node.share().used() > node.share().limit() / 100 * percent;
+    }
+
+    public void countEvictions(long count) {
+        node.share().countEvictions(count);
     }
 
     /// Counts the changes since the last call in the node's budget.

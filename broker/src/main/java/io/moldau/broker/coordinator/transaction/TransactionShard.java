@@ -94,9 +94,10 @@ public final class TransactionShard implements CoordinatorShard {
     private static final long NO_ID = TransactionState.NO_PRODUCER_ID;
     private static final long COMPLETION_RETRY_MS = 100;
 
-    /// The heap of an id with its state and timer, and of each partition in its transaction.
-    private static final int ID_BYTES = 320;
+    /// The heap of an idle id, of a transaction with its timer, and of each partition in it.
+    private static final int ID_BYTES = 176;
 
+    private static final int TRANSACTION_BYTES = 144;
     private static final int PARTITION_BYTES = 80;
 
     private final int number;
@@ -120,6 +121,7 @@ public final class TransactionShard implements CoordinatorShard {
     private final Map<String, TrashImage> ending = new HashMap<>();
 
     private boolean sweepScheduled;
+    private boolean evictionScheduled;
     private int coordinatorEpoch = -1;
 
     /// @param transactionVersion the finalized level of `transaction.version`
@@ -173,7 +175,7 @@ public final class TransactionShard implements CoordinatorShard {
     }
 
     private static long weight(String id, Set<TopicPartition> partitions) {
-        long bytes = ID_BYTES + ShardMemory.ofText(id);
+        long bytes = ID_BYTES + ShardMemory.ofText(id) + (partitions.isEmpty() ? 0 : TRANSACTION_BYTES);
         for (var partition : partitions) {
             bytes += PARTITION_BYTES + ShardMemory.ofTopic(partition.topic());
         }
@@ -219,10 +221,12 @@ public final class TransactionShard implements CoordinatorShard {
                 error -> reply.complete(ProducerAnswer.failed(error)));
         if (state == null) {
             if (transactions.size() >= config.maxTransactionalIds() || !admits(Claim.NEW, id, Set.of())) {
-                return refused(reply, Errors.COORDINATOR_NOT_AVAILABLE);
+                return scheduleEviction()
+                        .answer(reply, ProducerAnswer.failed(Errors.COORDINATOR_NOT_AVAILABLE))
+                        .build();
             }
             return freshId == NO_ID
-                    ? fetchId(wanted)
+                    ? scheduleEviction().answer(outlets.producerIds(), wanted).build()
                     : initialize(id, TransactionState.first(freshId, timeoutMs, nowMs), null, reply);
         }
         if (expected != null && !mayBe(expected, state)) {
@@ -616,6 +620,7 @@ public final class TransactionShard implements CoordinatorShard {
                 yield sweep();
             }
             case TransactionTimer.Expiration() -> expire(nowMs);
+            case TransactionTimer.Eviction() -> evict(nowMs);
         };
     }
 
@@ -650,17 +655,48 @@ public final class TransactionShard implements CoordinatorShard {
 
     private CoordinatorResult expire(long nowMs) {
         var out = new CoordinatorResult.Builder().splittable();
-        for (var entry : transactions.entries()) {
-            var state = entry.getValue();
-            if (state.status().isIdle()
-                    && !transactions.isUncommitted(entry.getKey())
-                    && state.updateMs() <= nowMs - config.expirationMs()) {
-                out.write(TransactionRecords.tombstone(entry.getKey()));
+        for (String id : transactions.keys()) {
+            if (isIdleSince(id, nowMs - config.expirationMs())) {
+                out.write(TransactionRecords.tombstone(id));
                 metrics.expired();
             }
         }
         return out.schedule(new TransactionTimer.Expiration(), config.expirationCheckIntervalMs())
                 .build();
+    }
+
+    private boolean isIdleSince(String id, long timeMs) {
+        var state = transactions.get(id);
+        return state != null
+                && state.status().isIdle()
+                && !transactions.isUncommitted(id)
+                && state.updateMs() <= timeMs;
+    }
+
+    /// Only new ids cause an eviction, so a stable set of them stays however close it is to the limit.
+    private CoordinatorResult.Builder scheduleEviction() {
+        var out = new CoordinatorResult.Builder();
+        if (!evictionScheduled && isNearlyFull()) {
+            evictionScheduled = true;
+            out.schedule(new TransactionTimer.Eviction(), IdEviction.INTERVAL_MS);
+        }
+        return out;
+    }
+
+    private boolean isNearlyFull() {
+        return memory.isShareAbove(IdEviction.FROM_PERCENT)
+                || 100L * transactions.size() > (long) IdEviction.FROM_PERCENT * config.maxTransactionalIds();
+    }
+
+    private CoordinatorResult evict(long nowMs) {
+        evictionScheduled = false;
+        var out = new CoordinatorResult.Builder().splittable();
+        if (isNearlyFull()) {
+            var ids = IdEviction.choose(transactions.entries(), id -> isIdleSince(id, nowMs - IdEviction.MIN_IDLE_MS));
+            ids.forEach(id -> out.write(TransactionRecords.tombstone(id)));
+            memory.countEvictions(ids.size());
+        }
+        return out.build();
     }
 
     // ---- writing ----

@@ -40,7 +40,7 @@ record TransactionState(
 
     TransactionState {
         // Not Set.copyOf, whose order differs from run to run: markers go out in it.
-        partitions = Collections.unmodifiableSet(new LinkedHashSet<>(partitions));
+        partitions = partitions.isEmpty() ? Set.of() : Collections.unmodifiableSet(new LinkedHashSet<>(partitions));
     }
 
     static boolean isExhausted(short epoch) {

@@ -2,6 +2,7 @@ package io.moldau.broker.coordinator.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.coordinator.runtime.CoordinatorMemory;
 import io.moldau.broker.coordinator.runtime.Reply;
 import io.moldau.broker.coordinator.runtime.ShardHarness;
 import io.moldau.broker.coordinator.transaction.TransactionShard.ProducerAnswer;
@@ -55,13 +56,18 @@ final class TransactionHarness {
     }
 
     TransactionHarness(TransactionCoordinatorConfig config) {
+        this(config, CoordinatorMemory.unlimited());
+    }
+
+    TransactionHarness(TransactionCoordinatorConfig config, CoordinatorMemory memory) {
         this.shell = new ShardHarness<>(
                 () -> new TransactionShard(
                         3,
                         config,
                         () -> transactionVersion,
                         new TransactionShard.Outlets(markers::add, this::fetchId, unloaded::add),
-                        TransactionMetrics.NONE),
+                        TransactionMetrics.NONE,
+                        memory),
                 new TransactionRecordDecoder(),
                 (shard, now) -> shard.takeUp(++coordinatorEpoch, now));
     }

@@ -41,6 +41,6 @@ class TransactionMemoryTest {
         long each = (reachableBytes(shard) - before) / IDS;
         assertThat(shard.census().ids()).isEqualTo(IDS);
         LOG.warn("an idle transactional id of 30 characters takes {} bytes", each);
-        assertThat(each).isBetween(100L, 400L);
+        assertThat(each).isBetween(100L, 220L);
     }
 }
