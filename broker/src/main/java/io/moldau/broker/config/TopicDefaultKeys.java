@@ -19,7 +19,8 @@ public final class TopicDefaultKeys {
     public static final ConfigKey<Integer> DEFAULT_REPLICATION_FACTOR = ConfigKey.of(
                     "default.replication.factor", ConfigType.anyInt())
             .defaultTo(1)
-            .describedAs("Replication factor of topics created without one.");
+            .describedAs("Replication factor of topics created without one. With -1, one replica for each broker, up"
+                    + " to three; `moldau start` sets that if it has neither a file nor `listeners`.");
 
     public static final ConfigKey<Integer> NUM_PARTITIONS = ConfigKey.of("num.partitions", ConfigType.intAtLeast(1))
             .defaultTo(1)

@@ -45,6 +45,9 @@ public record ControllerSettings(
         MemoryShare metadataMemory,
         long trashMs) {
 
+    /// As `default.replication.factor`: one replica for each broker, up to three.
+    public static final int AUTOMATIC_REPLICATION_FACTOR = -1;
+
     private static final MemoryShare ANY_MEMORY = MemoryShare.unlimited(MemoryUse.PARTITIONS);
 
     /// @param tokens how long delegation tokens live

@@ -2,6 +2,8 @@ package io.moldau.ops;
 
 import io.moldau.broker.config.ClusterKeys;
 import io.moldau.broker.config.MoldauKeys;
+import io.moldau.broker.config.TopicDefaultKeys;
+import io.moldau.metadata.controller.ControllerSettings;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -69,6 +71,12 @@ record NodeOptions(Map<String, String> values) {
         if (plain && !values.containsKey("--host") && !join.stream().allMatch(LOOPBACK.asMatchPredicate())) {
             throw new UsageException("--join names another machine, but this node listens on localhost only, where the"
                     + " cluster cannot reach it. Add --host with this machine's name or address.");
+        }
+        if (plain) {
+            // Such a cluster grows without a restart, so no fixed factor suits both its first and its third node.
+            settings.putIfAbsent(
+                    TopicDefaultKeys.DEFAULT_REPLICATION_FACTOR.name(),
+                    Integer.toString(ControllerSettings.AUTOMATIC_REPLICATION_FACTOR));
         }
         if (placed) {
             listen(settings, number("--port", CLIENT_PORT, 1, 65_534));

@@ -45,6 +45,17 @@ class NodeOptionsTest {
         assertThat(settings(line)).containsEntry("listeners", listeners);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "--id 1, -1",
+        "--id 2 --host two --join one, -1",
+        "-o default.replication.factor=1, 1",
+        "-o listeners=PLAINTEXT://localhost:9092,"
+    })
+    void theReplicationFactorFollowsTheBrokersUnlessTheNodeIsConfigured(String line, String factor) {
+        assertThat(settings(line).get("default.replication.factor")).isEqualTo(factor);
+    }
+
     @Test
     void aHostDoesNotOpenTheNodeWithoutAuthenticationByItself() {
         assertThat(NodeConfig.findings(settings("--host one")))

@@ -18,7 +18,11 @@ class NodeSettingsTest {
     @Test
     void withoutAnythingTheDataIsBesideTheCaller() {
         assertThat(settings())
-                .isEqualTo(Map.of("log.dirs", Path.of("data").toAbsolutePath().toString()));
+                .isEqualTo(Map.of(
+                        "default.replication.factor",
+                        "-1",
+                        "log.dirs",
+                        Path.of("data").toAbsolutePath().toString()));
     }
 
     @Test

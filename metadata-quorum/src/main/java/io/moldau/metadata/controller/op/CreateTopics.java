@@ -37,6 +37,8 @@ import java.util.random.RandomGenerator;
 /// Creates topics; each succeeds or fails by itself. Automatic creation comes this way too.
 public final class CreateTopics {
 
+    private static final int MAX_AUTOMATIC_REPLICAS = 3;
+
     /// More partitions than this in one request are refused.
     static final int MAX_PARTITIONS = 10_000;
 
@@ -274,9 +276,12 @@ public final class CreateTopics {
         int count = topic.numPartitions() == -1 ? settings.defaultPartitions() : topic.numPartitions();
         int replicationFactor =
                 topic.replicationFactor() == -1 ? settings.defaultReplicationFactor() : topic.replicationFactor();
+        var brokers = Placement.usableBrokers(image.cluster());
+        if (replicationFactor == ControllerSettings.AUTOMATIC_REPLICATION_FACTOR) {
+            replicationFactor = Math.clamp(brokers.size(), 1, MAX_AUTOMATIC_REPLICAS);
+        }
         var partitions = new TreeMap<Integer, PartitionRegistration>();
-        List<List<Integer>> placements =
-                placer.place(count, replicationFactor, Placement.usableBrokers(image.cluster()), random);
+        List<List<Integer>> placements = placer.place(count, replicationFactor, brokers, random);
         for (int partition = 0; partition < count; partition++) {
             partitions.put(partition, Placement.newPartition(image.cluster(), placements.get(partition), partition));
         }

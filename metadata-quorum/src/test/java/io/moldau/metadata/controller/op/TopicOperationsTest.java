@@ -40,6 +40,8 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TopicOperationsTest {
 
@@ -145,6 +147,18 @@ class TopicOperationsTest {
                 .response();
         assertThat(response.topics().getFirst().numPartitions()).isEqualTo(6);
         assertThat(response.topics().getFirst().replicationFactor()).isEqualTo((short) 3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1", "2, 2", "3, 3", "5, 3"})
+    void theAutomaticFactorFollowsTheBrokers(int brokers, short replicas) {
+        var settings = ControllerSettings.DEFAULTS.withDefaultReplicationFactor(-1);
+        var response = create(settings)
+                .plan(
+                        TestImages.withBrokers(brokers),
+                        new CreateTopicsRequestData().setTopics(List.of(topic("t", -1, -1))))
+                .response();
+        assertThat(response.topics().getFirst().replicationFactor()).isEqualTo(replicas);
     }
 
     @Test
