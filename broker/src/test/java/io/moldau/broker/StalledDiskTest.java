@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.common.TopicPartition;
 import io.moldau.common.hazard.Hazard;
+import io.moldau.log.PartitionLog;
 import io.moldau.log.storage.LogFile;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.NioLogStorage;
@@ -43,6 +44,10 @@ class StalledDiskTest {
     private static final Map<String, List<Integer>> TOPICS =
             Map.of("alone", List.of(2), "deleted", List.of(2), "led", List.of(2, 1), "followed", List.of(1, 2));
 
+    /// The cleaner examines such a log in every round.
+    private static final Map<String, String> NEVER_DUE =
+            Map.of("cleanup.policy", "compact", "segment.ms", "1", "min.compaction.lag.ms", "3600000");
+
     private final Set<String> waitingThreads = ConcurrentHashMap.newKeySet();
     private volatile CountDownLatch gate = new CountDownLatch(0);
 
@@ -59,6 +64,7 @@ class StalledDiskTest {
                 send(other, topic, 0).get();
                 send(other, topic, 1).get();
             }
+            rollSegment(other, "alone");
             var waiting = new ArrayList<Future<RecordMetadata>>();
             gate = new CountDownLatch(1);
             try {
@@ -81,6 +87,7 @@ class StalledDiskTest {
                 // Its connection has the append that hangs.
                 send(toAlone, "alone", 1).get(1, TimeUnit.MINUTES);
                 assertThatTopicsCanBeReplaced(cluster);
+                assertThatTheOtherDirectoryIsCleanedUp(cluster, other);
                 assertThat(cluster.hazards(2).blocksReadiness()).isTrue();
                 assertThat(waiting).noneMatch(Future::isDone);
             } finally {
@@ -91,7 +98,7 @@ class StalledDiskTest {
             for (Future<RecordMetadata> record : waiting) {
                 offsets.add(record.get(1, TimeUnit.MINUTES).offset());
             }
-            assertThat(offsets).isEqualTo(LongStream.rangeClosed(1, 5).boxed().toList());
+            assertThat(offsets).isEqualTo(LongStream.rangeClosed(3, 7).boxed().toList());
             Await.until("no hazard", () -> cluster.hazards(2).count(Hazard.LOG_DIRECTORY_STALLED) == 0);
             try (var fresh = producer(cluster)) {
                 assertThat(send(fresh, "deleted", 0).get(1, TimeUnit.MINUTES).offset())
@@ -124,11 +131,40 @@ class StalledDiskTest {
         }
     }
 
+    /// The cleaner's only thread waits for the log of `alone-0`, which an append has locked.
+    private static void assertThatTheOtherDirectoryIsCleanedUp(
+            TestCluster cluster, KafkaProducer<String, String> producer) throws Exception {
+        var topics = List.of(
+                new NewTopic("expired", Map.of(0, List.of(2))).configs(Map.of("retention.ms", "1")),
+                new NewTopic("compacted", Map.of(0, List.of(2)))
+                        .configs(Map.of("cleanup.policy", "compact", "segment.ms", "1")));
+        try (var admin = Admin.create(Map.of("bootstrap.servers", cluster.address(1, "PLAINTEXT")))) {
+            admin.createTopics(topics).all().get();
+        }
+        send(producer, "expired", 0).get(1, TimeUnit.MINUTES);
+        rollSegment(producer, "compacted");
+        Await.until("retention", () -> log(cluster, "expired").logStartOffset() == 1);
+        Await.until("compaction", () -> log(cluster, "compacted").cleanedUpTo() > 0);
+    }
+
+    /// Writes two records that are further apart than `segment.ms`.
+    private static void rollSegment(KafkaProducer<String, String> producer, String topic) throws Exception {
+        long timestamp = send(producer, topic, 0).get(1, TimeUnit.MINUTES).timestamp();
+        Await.until("a later timestamp", () -> System.currentTimeMillis() > timestamp + 10);
+        send(producer, topic, 0).get(1, TimeUnit.MINUTES);
+    }
+
+    private static PartitionLog log(TestCluster cluster, String topic) {
+        return Objects.requireNonNull(cluster.node(2).logDirs().get(new TopicPartition(topic, 0)));
+    }
+
     private TestCluster start() throws Exception {
         List<Path> directories = List.of(data.resolve("sick"), data.resolve("healthy"));
         var cluster = TestCluster.combined(data, 1)
                 .addBroker(2)
                 .set(2, "log.dirs", directories.getFirst() + "," + directories.getLast())
+                .set(2, "log.retention.check.interval.ms", "500")
+                .set(2, "log.cleaner.backoff.ms", "100")
                 .storage(2, hanging(LogStorage.class, new NioLogStorage()))
                 .start();
         var topics = new ArrayList<NewTopic>();
@@ -138,7 +174,8 @@ class StalledDiskTest {
                 cluster.node(2).logDirs().prefer(new TopicPartition(name, index), directories.get(index));
                 assignment.put(index, replicas);
             });
-            topics.add(new NewTopic(name, assignment).configs(Map.of("min.insync.replicas", "1")));
+            topics.add(new NewTopic(name, assignment)
+                    .configs(name.equals("alone") ? NEVER_DUE : Map.of("min.insync.replicas", "1")));
         });
         try (var admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()))) {
             admin.createTopics(topics).all().get();

@@ -15,6 +15,7 @@ import io.moldau.log.storage.OutOfDescriptorsException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,6 +26,8 @@ import org.slf4j.LoggerFactory;
 /// Its lock is the log's append lock. Whoever changes anything of the log holds it; readers take a state and go on
 /// with that.
 final class LogContent {
+
+    private static final long BUSY_MS = 50;
 
     private static final Logger LOG = LoggerFactory.getLogger(LogContent.class);
 
@@ -98,6 +101,18 @@ final class LogContent {
         if (!lock.tryLock()) {
             environment.metrics().appendLockContended(partition());
             lock.lock();
+        }
+    }
+
+    /// For a thread that serves all directories: the holder may be waiting for a disk that hangs.
+    ///
+    /// @return whether the caller has the lock
+    boolean lockUnlessBusy() {
+        try {
+            return lock.tryLock(BUSY_MS, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
         }
     }
 

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Lets go of a log's oldest segments when they are too old, too many or below the log start.
 ///
-/// One caller at a time. Looks at the files without the log's lock, and takes it to publish what is left.
+/// Thread-safe, since a log can move to another directory's maintenance during a pass. Looks at the files without the
+/// log's lock, and takes it to publish what is left.
 final class LogRetention {
 
     private final LogHome home;
@@ -53,7 +54,7 @@ final class LogRetention {
     ///
     /// @param permittedEnd as [RemovalGate#permittedEnd]
     /// @return how many segments nobody reads from now on
-    int deleteOldSegments(long nowMs, LongUnaryOperator permittedEnd) {
+    synchronized int deleteOldSegments(long nowMs, LongUnaryOperator permittedEnd) {
         if (home.isRetired() || !home.hasDirectory() || !content.isKnown()) {
             return 0;
         }

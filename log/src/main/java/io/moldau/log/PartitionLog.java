@@ -584,10 +584,9 @@ public final class PartitionLog implements ScrubbedLog {
 
     /// Memory is short: has the producers keep fewer batches, and adds those that could be evicted.
     public void shrinkProducers(IdleBytes idle, long nowMs) {
-        if (producers.count() == 0) {
+        if (producers.count() == 0 || !content.lockUnlessBusy()) {
             return;
         }
-        content.lock();
         try {
             producers.states().shrink();
             producers.noteCount();
@@ -601,10 +600,9 @@ public final class PartitionLog implements ScrubbedLog {
     ///
     /// @return how many
     public int evictProducers(long nowMs, long idleMs) {
-        if (!producers.takesMemory()) {
+        if (!producers.takesMemory() || !content.lockUnlessBusy()) {
             return 0;
         }
-        content.lock();
         try {
             return producers.evictIdle(nowMs, idleMs);
         } finally {

@@ -39,6 +39,11 @@ public interface BackgroundTasks {
     /// @param what names the work if it throws, which is a fault of the node
     void every(long intervalMs, String what, Runnable work);
 
+    /// As [#every], on a thread of its own, for work that may wait for a disk that hangs.
+    default void everyOnOwnThread(String name, long intervalMs, String what, Runnable work) {
+        every(intervalMs, what, work);
+    }
+
     /// Runs long work on a thread of its own, until the caller closes the worker.
     ///
     /// @param name of the thread

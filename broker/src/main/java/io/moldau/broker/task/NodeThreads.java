@@ -93,12 +93,25 @@ public final class NodeThreads implements BackgroundTasks {
     @Override
     public void every(long intervalMs, String what, Runnable work) {
         if (maintenance == null) {
-            var thread = new ScheduledThreadPoolExecutor(1, thread("maintenance"));
-            thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-            maintenance = thread;
-            closings.addExecutor("maintenance", thread);
+            maintenance = periodicThread("maintenance");
         }
-        repeat(maintenance, TimeUnit.MILLISECONDS.toNanos(intervalMs), () -> {
+        every(maintenance, intervalMs, what, work);
+    }
+
+    @Override
+    public void everyOnOwnThread(String name, long intervalMs, String what, Runnable work) {
+        every(periodicThread(name), intervalMs, what, work);
+    }
+
+    private ScheduledExecutorService periodicThread(String name) {
+        var thread = new ScheduledThreadPoolExecutor(1, thread(name));
+        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        closings.addExecutor(name, thread);
+        return thread;
+    }
+
+    private void every(ScheduledExecutorService thread, long intervalMs, String what, Runnable work) {
+        repeat(thread, TimeUnit.MILLISECONDS.toNanos(intervalMs), () -> {
             try {
                 work.run();
             } catch (RuntimeException | Error e) {

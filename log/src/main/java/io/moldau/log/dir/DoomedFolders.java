@@ -93,10 +93,10 @@ final class DoomedFolders {
     }
 
     /// @param mayGoOn checked before each file
-    void deleteDue(long nowMs, BooleanSupplier mayGoOn) {
+    void deleteDue(LogDirectory directory, long nowMs, BooleanSupplier mayGoOn) {
         for (Iterator<Folder> left = folders.iterator(); left.hasNext() && mayGoOn.getAsBoolean(); ) {
             var next = left.next();
-            if (next.deleteAtMs() > nowMs && !needsItsSpace(next)) {
+            if (!next.owner().equals(directory) || (next.deleteAtMs() > nowMs && !needsItsSpace(next))) {
                 continue;
             }
             if (!next.owner().isOnline() || delete(next, mayGoOn)) {

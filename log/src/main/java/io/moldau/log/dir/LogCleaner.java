@@ -23,6 +23,8 @@ import io.moldau.log.storage.StorageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -30,6 +32,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +73,7 @@ public final class LogCleaner {
     private final Time time;
     private final LogMetrics metrics;
     private final Queue<Cleaning.Workspace> workspaces = new ConcurrentLinkedQueue<>();
+    private final AtomicLong releases = new AtomicLong();
 
     // All three guarded by this.
     private final Set<TopicPartition> inProgress = new HashSet<>();
@@ -96,7 +100,7 @@ public final class LogCleaner {
         try {
             clean(choice, config, pace);
         } finally {
-            done(choice.log());
+            release(choice.log().topicPartition());
         }
         return true;
     }
@@ -136,6 +140,7 @@ public final class LogCleaner {
     }
 
     synchronized void release(TopicPartition partition) {
+        releases.incrementAndGet();
         inProgress.remove(partition);
     }
 
@@ -155,45 +160,63 @@ public final class LogCleaner {
 
     // ---- which
 
-    private synchronized @Nullable Choice choose() {
+    /// Reads the logs outside the monitor, which a disk that hangs would otherwise keep from all other threads.
+    private @Nullable Choice choose() {
         if (paused.getAsBoolean()) {
             return null;
         }
         long nowMs = time.milliseconds();
+        long releasesBefore = releases.get();
+        var due = new ArrayList<Choice>();
+        double dirtiest = 0;
+        for (var log : dirs.logs()) {
+            if (log.config().compact() && isAvailable(log, nowMs) && look(log, nowMs) instanceof Choice choice) {
+                dirtiest = Math.max(dirtiest, choice.verdict().dirtyRatio());
+                if (choice.verdict().due()) {
+                    due.add(choice);
+                }
+            }
+        }
+        report(dirtiest, nowMs);
+        due.sort(Comparator.comparingDouble(choice -> -choice.verdict().dirtyRatio()));
+        for (var choice : due) {
+            if (begin(choice.log(), nowMs)) {
+                // Another thread may have compacted or repaired the log since its verdict.
+                var current = releases.get() == releasesBefore ? choice : look(choice.log(), nowMs);
+                if (current != null && current.verdict().due()) {
+                    return current;
+                }
+                release(choice.log().topicPartition());
+            }
+        }
+        return null;
+    }
+
+    private synchronized boolean isAvailable(PartitionLog log, long nowMs) {
+        var failure = failures.get(log.topicPartition());
+        return !inProgress.contains(log.topicPartition())
+                && !dirs.stalled().contains(log.logDir())
+                && (failure == null || nowMs >= failure.retryAtMs());
+    }
+
+    /// Under one monitor with [#isAtWork], so that nothing begins after a pause has found no compaction.
+    private synchronized boolean begin(PartitionLog log, long nowMs) {
+        return !paused.getAsBoolean()
+                && log.config().compact()
+                && isAvailable(log, nowMs)
+                && claim(log.topicPartition());
+    }
+
+    private synchronized void report(double dirtiest, long nowMs) {
         failures.keySet().removeIf(partition -> dirs.get(partition) == null);
         expiring.keySet()
                 .removeIf(log ->
                         dirs.get(log.topicPartition()) != log || !log.config().compact());
-        Choice best = null;
-        double dirtiest = 0;
-        for (var log : dirs.logs()) {
-            if (!log.config().compact() || inProgress.contains(log.topicPartition())) {
-                continue;
-            }
-            var failure = failures.get(log.topicPartition());
-            if (failure != null && nowMs < failure.retryAtMs()) {
-                continue;
-            }
-            var choice = look(log, nowMs);
-            if (choice == null) {
-                continue;
-            }
-            var verdict = choice.verdict();
-            dirtiest = Math.max(dirtiest, verdict.dirtyRatio());
-            if (verdict.due()
-                    && (best == null || verdict.dirtyRatio() > best.verdict().dirtyRatio())) {
-                best = choice;
-            }
-        }
-        if (best != null) {
-            inProgress.add(best.log().topicPartition());
-        }
         metrics.cleanerLooked(dirtiest, nowMs);
         metrics.expiryDeferred(expiring.values().stream()
                 .mapToLong(it -> it.deferred.records())
                 .sum());
         tellUncleanable();
-        return best;
     }
 
     private @Nullable Choice look(PartitionLog log, long nowMs) {
@@ -225,9 +248,15 @@ public final class LogCleaner {
 
     private CleaningPolicy.Verdict look(PartitionLog log, SegmentSet view, long end, long nowMs) throws IOException {
         var config = log.config();
-        Expiring known = expiring.get(log);
+        boolean repaired;
+        long deferredBytes;
+        synchronized (this) {
+            Expiring known = expiring.get(log);
+            repaired = known != null && known.repaired;
+            deferredBytes = known == null ? 0 : known.deferred.bytes();
+        }
         var policy = new CleaningPolicy(
-                known != null && known.repaired ? 0 : config.minCleanableDirtyRatio(),
+                repaired ? 0 : config.minCleanableDirtyRatio(),
                 config.minCompactionLagMs(),
                 config.maxCompactionLagMs());
         return policy.look(
@@ -236,7 +265,7 @@ public final class LogCleaner {
                 view.localLogStartOffset(),
                 view.logEndOffset(),
                 end,
-                known == null ? 0 : known.deferred.bytes(),
+                deferredBytes,
                 nowMs);
     }
 
@@ -261,10 +290,6 @@ public final class LogCleaner {
             segment.loadIndexes(ByteBuffer.allocate(4096));
             return segment.firstBatchTimestamp();
         }
-    }
-
-    private synchronized void done(PartitionLog log) {
-        inProgress.remove(log.topicPartition());
     }
 
     // ---- compacting

@@ -89,7 +89,8 @@ public final class LogDirs implements AutoCloseable {
         this.config = config;
         this.storage = environment.storage();
         this.doomed = new DoomedFolders(storage, environment.time());
-        this.maintenance = new LogMaintenance(this, config, environment.time(), environment.producerMemory());
+        this.maintenance = new LogMaintenance(
+                this, config, environment.time(), environment.producerMemory(), environment.metrics());
         this.cleaner = new LogCleaner(this, environment.time(), environment.metrics());
         this.scrubber = new LogScrubber(this, environment.time(), environment.metrics(), environment.random());
         this.recovery =
@@ -204,6 +205,7 @@ public final class LogDirs implements AutoCloseable {
                     ? LogDirectory.open(storage, absolute, dirs::onFailure)
                     : LogDirectory.failed(storage, absolute, dirs::onFailure, known);
             dirs.directories.add(directory);
+            dirs.maintenance.add(directory);
             if (directory.state() instanceof LogDirState.Offline(Path ignored, IOException cause)) {
                 failure = cause;
                 metrics.directoryOffline(directory.path());
@@ -265,7 +267,7 @@ public final class LogDirs implements AutoCloseable {
         scheduleDeletions(directory);
     }
 
-    private void scheduleDeletions(LogDirectory directory) {
+    void scheduleDeletions(LogDirectory directory) {
         for (Path path = directory.pollLeftToDelete(); path != null; path = directory.pollLeftToDelete()) {
             if (CorruptLog.isName(String.valueOf(path.getFileName()))) {
                 corruptLogs.found(path, directory);
@@ -459,6 +461,10 @@ public final class LogDirs implements AutoCloseable {
     /// The disks of these directories hang, so new replicas go to any other, even a cordoned one.
     public void setStalled(Set<Path> directories) {
         stalled = Set.copyOf(directories);
+    }
+
+    public Set<Path> stalled() {
+        return stalled;
     }
 
     public boolean isCordoned(Path directory) {
@@ -663,7 +669,7 @@ public final class LogDirs implements AutoCloseable {
         return Stream.concat(logs.values().stream(), trash.logs().stream());
     }
 
-    private List<PartitionLog> withTrashIn(LogDirectory directory) {
+    List<PartitionLog> withTrashIn(LogDirectory directory) {
         return withTrash().filter(log -> log.logDir().equals(directory.path())).toList();
     }
 
@@ -687,9 +693,7 @@ public final class LogDirs implements AutoCloseable {
     /// One round of upkeep, as [LogMaintenance#runOnce].
     public void runMaintenance(long nowMs) {
         runMarks.advance();
-        directories.forEach(this::scheduleDeletions);
         maintenance.runOnce(nowMs);
-        environment.metrics().expiringCopies(doomed.copies());
     }
 
     /// Makes everything durable.
@@ -709,25 +713,7 @@ public final class LogDirs implements AutoCloseable {
 
     /// Deletes segments that are too old, too many, or below the log start.
     public void runRetention(long nowMs) {
-        int heldByFuture = 0;
-        long doomedBytes = 0;
-        for (var log : logs.values()) {
-            if (!isOnline(log)) {
-                continue;
-            }
-            runRetention(log, nowMs);
-            heldByFuture += log.heldRetention() == null ? 0 : 1;
-            doomedBytes += log.doomedBytes();
-        }
-        environment.metrics().retentionLooked(heldByFuture, doomedBytes);
-    }
-
-    void runRetention(PartitionLog log, long nowMs) {
-        try {
-            log.deleteOldSegments(nowMs, removalGate);
-        } catch (ApiException | StorageException e) {
-            LOG.warn("Retention skips a log partition={} reason={}", log.topicPartition(), e.getMessage());
-        }
+        maintenance.runRetention(nowMs);
     }
 
     /// Retention and compaction remove only what the gate permits. To be called before either runs.
@@ -737,21 +723,6 @@ public final class LogDirs implements AutoCloseable {
 
     RemovalGate removalGate() {
         return removalGate;
-    }
-
-    void flushRolled() {
-        for (var directory : directories) {
-            for (var log = directory.pollRolled(); log != null; log = directory.pollRolled()) {
-                try {
-                    log.flushInactive();
-                } catch (ApiException e) {
-                    // A full disk, which may have room for this the next time.
-                    directory.rolled(log);
-                    LOG.debug("Flushing is postponed partition={} reason={}", log.topicPartition(), e.getMessage());
-                    break;
-                }
-            }
-        }
     }
 
     void saveChanged() {

@@ -88,8 +88,11 @@ public final class LogTrash {
     }
 
     /// Repeats the renames that [#addDisplaced] could not make.
-    void retryDisplaced() {
+    void retryDisplaced(Path directory) {
         for (var name : displaced.keySet()) {
+            if (trashed.get(name) instanceof PartitionLog log && !log.logDir().equals(directory)) {
+                continue;
+            }
             try {
                 moveDisplaced(name);
             } catch (ApiException e) {

@@ -8,7 +8,6 @@ import io.moldau.common.Uuid;
 import io.moldau.common.time.Time;
 import io.moldau.log.LogFixture;
 import io.moldau.log.append.AppendOrigin;
-import io.moldau.log.producer.ProducerMemory;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.MockTime;
 import java.nio.file.Path;
@@ -44,8 +43,12 @@ class RecoveryPointPaceTest {
             log.flushRecords();
         }
         var config = LogDirsConfig.defaults(new Random(1));
-        var maintenance =
-                new LogMaintenance(fixture.dirs(), config, new SlowDiskTime(time, storage), ProducerMemory.unlimited());
+        var maintenance = new DirectoryMaintenance(
+                fixture.dirs(),
+                fixture.dirs().directoryAt(Path.of("/data")),
+                config,
+                new SlowDiskTime(time, storage),
+                () -> {});
         time.advanceMillis(config.recoveryPointCheckpointIntervalMs());
 
         maintenance.runOnce(time.milliseconds());

@@ -85,7 +85,8 @@ class TailCopySpaceTest {
 
         leaveFree(3_500_000 - TAIL_BYTES);
         assertThat(space.look(MARKS, 0).level()).isEqualTo(SpaceLevel.FULL);
-        dirs.doomed().deleteDue(time.milliseconds(), () -> true);
+        dirs.doomed()
+                .deleteDue(dirs.directoryAt(dirs.directories().getFirst().path()), time.milliseconds(), () -> true);
         assertThat(space.isConfirmedShort()).isFalse();
         assertThat(dirs.doomed().copies()).isEqualTo(1);
 
@@ -113,7 +114,8 @@ class TailCopySpaceTest {
         leaveFree(1_900_000);
 
         assertThat(space.look(marks, 0).level()).isEqualTo(SpaceLevel.SHORT);
-        dirs.doomed().deleteDue(time.milliseconds(), () -> true);
+        dirs.doomed()
+                .deleteDue(dirs.directoryAt(dirs.directories().getFirst().path()), time.milliseconds(), () -> true);
 
         assertThat(space.look(marks, 100).level()).isEqualTo(SpaceLevel.AMPLE);
         assertThat(dirs.doomed().copies()).isEqualTo(1);
