@@ -108,7 +108,23 @@ public final class Allowance {
         return Math.min(mostAtOnce(), (long) Math.max(perSample(), spare));
     }
 
-    private double perSample() {
+    /// Uses up to that much of what is left, and leaves some to the others.
+    ///
+    /// @return how much was used
+    long useSpare(long most, long nowNanos) {
+        double left = window.left(unitsPerSecond(), nowNanos);
+        long used = Math.clamp((long) Math.max(left / 2, left - perSample()), 0, most);
+        if (used > 0) {
+            window.add(used, nowNanos);
+        }
+        return used;
+    }
+
+    long sampleMs() {
+        return TimeUnit.SECONDS.toMillis(sampleSeconds);
+    }
+
+    double perSample() {
         return unitsPerSecond() * sampleSeconds;
     }
 

@@ -14,10 +14,19 @@ public record ClientAllowances(
         ClientQuotasImage quotas,
         @Nullable Allowance produce,
         @Nullable Allowance fetch,
-        @Nullable Allowance request) {
+        @Nullable Allowance request,
+        FetchCredit fetchCredit) {
 
     /// Of a client without quotas.
     public static final ClientAllowances NONE = new ClientAllowances(ClientQuotasImage.EMPTY, null, null, null);
+
+    public ClientAllowances(
+            ClientQuotasImage quotas,
+            @Nullable Allowance produce,
+            @Nullable Allowance fetch,
+            @Nullable Allowance request) {
+        this(quotas, produce, fetch, request, new FetchCredit());
+    }
 
     public boolean isNone() {
         return produce == null && fetch == null && request == null;

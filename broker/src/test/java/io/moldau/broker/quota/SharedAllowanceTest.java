@@ -13,9 +13,10 @@ class SharedAllowanceTest {
 
     /// One consumer takes 15 kB/s, and the other has a backlog in batches of that size.
     @ParameterizedTest
-    @ValueSource(ints = {10_000, 90_000})
+    @ValueSource(ints = {10_000, 90_000, 400_000, 1_000_000})
     void aBacklogGetsWhatAnotherConsumerLeaves(int batchBytes) {
         var quota = new Allowance(QuotaKey.CONSUMER_BYTE_RATE, "", "app", LIMIT, 11, 1);
+        var credit = new FetchCredit();
         long live = 0;
         long backlog = 0;
         long resumeMs = 10_000;
@@ -24,7 +25,7 @@ class SharedAllowanceTest {
             live += quota.tryUse(1_500, now) == 0 ? 1_500 : 0;
             if (ms >= resumeMs) {
                 long bytes = Math.max(1, quota.fitting(now) / batchBytes) * batchBytes;
-                int waitMs = quota.tryUse(bytes, now);
+                int waitMs = credit.tryUse(quota, bytes, now);
                 backlog += waitMs == 0 ? bytes : 0;
                 resumeMs = ms + waitMs;
             }
@@ -33,5 +34,29 @@ class SharedAllowanceTest {
         assertThat(backlog / SECONDS).isGreaterThan(LIMIT / 2);
         assertThat(live / SECONDS).isGreaterThan(10_000);
         assertThat((live + backlog) / SECONDS).isLessThan(LIMIT * 11 / 10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {90_000, 400_000})
+    void largeBatchesAdvanceBesideABacklogOfSmallOnes(int batchBytes) {
+        var quota = new Allowance(QuotaKey.CONSUMER_BYTE_RATE, "", "app", LIMIT, 11, 1);
+        int[] sizes = {1_000, batchBytes};
+        FetchCredit[] credits = {new FetchCredit(), new FetchCredit()};
+        long[] resumeMs = {0, 10_000};
+        long[] read = new long[2];
+        for (long ms = 0; ms < SECONDS * 1_000; ms += 10) {
+            long now = TimeUnit.MILLISECONDS.toNanos(ms);
+            for (int i = 0; i < 2; i++) {
+                if (ms >= resumeMs[i]) {
+                    long bytes = Math.max(1, quota.fitting(now) / sizes[i]) * sizes[i];
+                    int waitMs = credits[i].tryUse(quota, bytes, now);
+                    read[i] += waitMs == 0 ? bytes : 0;
+                    resumeMs[i] = ms + waitMs;
+                }
+            }
+        }
+
+        assertThat(read[1]).isGreaterThanOrEqualTo(2L * batchBytes);
+        assertThat((read[0] + read[1]) / SECONDS).isLessThan(LIMIT * 11 / 10);
     }
 }

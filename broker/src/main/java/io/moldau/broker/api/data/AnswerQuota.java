@@ -28,7 +28,8 @@ final class AnswerQuota {
         }
         Allowance fetch = context.allowances().fetch();
         if (fetch != null) {
-            int waitMs = fetch.tryUse(ANSWER_BYTES + PARTITION_BYTES * (long) partitions + recordBytes, nowNanos);
+            long bytes = ANSWER_BYTES + PARTITION_BYTES * (long) partitions + recordBytes;
+            int waitMs = context.allowances().fetchCredit().tryUse(fetch, bytes, nowNanos);
             if (waitMs > 0) {
                 fetch.throttled(waitMs);
                 return waitMs;
