@@ -35,7 +35,7 @@ class QueueStartTest {
 
     @ParameterizedTest
     @CsvSource({"false, 2", "true, 0"})
-    void aNewQueueGetsWhatIsNotDueYetUnlessLatestIsSet(boolean latest, long delayed) throws Exception {
+    void aNewQueueGetsTheEarlierJobsUnlessLatestIsSet(boolean latest, long delayed) throws Exception {
         try (var it = new QueueCluster(directory, 1)) {
             it.create(JOBS, List.of(1), Map.of(HEADERS, "true"));
             if (latest) {
@@ -44,8 +44,11 @@ class QueueStartTest {
             it.send(JOBS, "old");
             it.send(JOBS, 0, List.of("a", "b"), 0, Map.of(DELIVER_AT, System.currentTimeMillis() + 3_600_000));
             it.send(JOBS, 0, List.of("overdue"), 0, Map.of(DELIVER_AT, 1L));
-            it.send(JOBS, "old");
+            it.send(JOBS, "recent");
 
+            if (!latest) {
+                it.assertDelivers(JOBS, List.of("old", "overdue", "recent"));
+            }
             assertThat(figures(it).delayed()).isEqualTo(delayed);
             it.send(JOBS, "new");
             it.assertDelivers(JOBS, List.of("new"));
@@ -129,7 +132,7 @@ class QueueStartTest {
 
     private static Optional<QueueFigures> loaded(QueueCluster it) {
         return shares(it).queueFigures(1).stream()
-                .filter(QueueFigures::complete)
+                .filter(figures -> figures.complete() && figures.ready() == 0)
                 .findAny();
     }
 

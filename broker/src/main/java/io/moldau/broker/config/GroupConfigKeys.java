@@ -54,7 +54,7 @@ public final class GroupConfigKeys {
                             .checked(GroupConfigKeys::offsetReset, "latest, earliest or by_duration:PnDTnHnMn.nS"))
             .defaultTo("latest")
             .describedAs("Where a share group begins: `latest`, `earliest`, or `by_duration:` and an ISO 8601 "
-                    + "duration.");
+                    + "duration. A work queue without this setting begins at `earliest`.");
 
     public static final ConfigKey<Integer> SHARE_DELIVERY_COUNT_LIMIT = ConfigKey.of(
                     "share.delivery.count.limit", ConfigType.intAtLeast(2))

@@ -393,14 +393,7 @@ public final class SharePartition implements PartitionWatcher {
         StoredState.Loaded.Found state;
         long validEnd;
         try {
-            state = isNew
-                    ? StartOffsets.firstState(
-                            found,
-                            key.groupId(),
-                            services.settings(),
-                            partition,
-                            services.time().milliseconds())
-                    : found;
+            state = isNew ? StartOffsets.firstState(found, key.groupId(), partition, services) : found;
             long logEnd = partition.logEndOffset();
             LeaderEpochHistory epochs = partition.log().leaderEpochs();
             WriterPosition writer = state.queue().writtenAt();

@@ -6,6 +6,7 @@ import io.moldau.common.MoldauVersion;
 public final class TestShareSettings implements ShareGroupSettings {
 
     public volatile OffsetReset offsetReset = new OffsetReset.Earliest();
+    public volatile boolean hasOffsetReset = true;
     public volatile int recordLockDurationMs = 30_000;
     public volatile int deliveryCountLimit = 5;
     public volatile int partitionMaxRecordLocks = 2000;
@@ -31,7 +32,7 @@ public final class TestShareSettings implements ShareGroupSettings {
 
     @Override
     public boolean hasOffsetReset(String groupId) {
-        return true;
+        return hasOffsetReset;
     }
 
     @Override

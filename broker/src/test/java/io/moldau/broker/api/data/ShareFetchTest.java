@@ -56,6 +56,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// ShareFetch and ShareAcknowledge as bytes over a socket.
@@ -481,6 +482,19 @@ class ShareFetchTest {
                 .containsExactly("4-4 x1");
         node.shareSettings.offsetReset = new OffsetReset.ByDuration(Duration.ofDays(40_000));
         assertThat(acquired(only(call(request("a", 0).setGroupId("h"))))).containsExactly("0-4 x1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, false, 4", "true, true, 0", "false, false, 0"})
+    void onlyAWorkQueueBeginsAtTheLogStartByDefault(boolean queue, boolean latestIsSet, long ready) {
+        node.shareSettings.queue = queue ? keyOrder() : QueueSettings.NONE;
+        node.shareSettings.offsetReset = new OffsetReset.Latest();
+        node.shareSettings.hasOffsetReset = latestIsSet;
+        produce(4);
+
+        var figures = node.sharePartitions.inspect("g", node.partition("t", 0)).join();
+
+        assertThat(figures.ready()).isEqualTo(ready);
     }
 
     @Test
