@@ -17,6 +17,9 @@ final class QueueIntake {
     /// What a partition gets although the node's share is used up.
     private static final int MIN_UNFINISHED = 128;
 
+    /// The same for an idle one: enough for expiry and the age of the oldest record, and little for many of them.
+    private static final int MIN_IDLE_UNFINISHED = 8;
+
     /// The log is read, and due records are fetched, until so many of each are ready.
     private static final int READ_AHEAD = 1_000;
 
@@ -42,6 +45,7 @@ final class QueueIntake {
     private long turnMs = -1;
 
     private long countedBytes;
+    private boolean idle;
     private boolean closed;
 
     QueueIntake(
@@ -92,6 +96,10 @@ final class QueueIntake {
             // A record could pass a due one with its key that is not in the window yet.
             return 0;
         }
+        if (idle && room > 0) {
+            // Delayed and filtered records need no place in the window, and very short scans would pass them slowly.
+            room = Math.max(room, MIN_UNFINISHED);
+        }
         return worthIt || (restoresOrder() && room > 0) ? Math.clamp(room, 0, MAX_SCAN) : 0;
     }
 
@@ -100,9 +108,23 @@ final class QueueIntake {
         return settings.keyOrder() && delays != null && position < delays.storedEnd();
     }
 
+    /// Idle queues read ahead within a quarter of the node's share, and others within three quarters. The rest is for
+    /// those whose members would otherwise get nothing.
     private int room(int most) {
-        long fits = Math.max(MIN_UNFINISHED - window.size(), (memory.limit() - memory.used()) / RECORD_BYTES);
+        long fits = Math.max(minUnfinished() - window.size(), fitWithin(memory.limit() / 4 * (idle ? 1 : 3)));
+        if (!idle && window.readyCount() == 0) {
+            fits = Math.max(fits, Math.min(MIN_UNFINISHED, fitWithin(memory.limit())));
+        }
         return (int) Math.min(most - window.size(), fits);
+    }
+
+    /// How many more records fit. During a scan the window has some that are not counted yet.
+    private long fitWithin(long limitBytes) {
+        return (limitBytes - memory.used() + countedBytes) / RECORD_BYTES - window.size();
+    }
+
+    private int minUnfinished() {
+        return idle ? MIN_IDLE_UNFINISHED : MIN_UNFINISHED;
     }
 
     /// @return whether records were finished or began to wait
@@ -111,10 +133,11 @@ final class QueueIntake {
             return false;
         }
         int before = window.size();
+        int most = idle ? before + room(MAX_UNFINISHED) : MAX_UNFINISHED;
         long end = scan.end();
         for (RecordFacts record : scan.records()) {
             // Due records that go first may have filled the window.
-            if (!hasItsTurn(record, now) || window.size() >= MAX_UNFINISHED) {
+            if (!hasItsTurn(record, now) || window.size() >= most) {
                 end = record.offset();
                 break;
             }
@@ -238,7 +261,8 @@ final class QueueIntake {
         int wanted = READ_AHEAD - Math.min(window.readyCount(), window.delayed().size());
         return Math.min(
                 wanted,
-                Math.max(room(MAX_UNFINISHED), MIN_UNFINISHED - window.delayed().size()));
+                Math.max(
+                        room(MAX_UNFINISHED), minUnfinished() - window.delayed().size()));
     }
 
     /// To be called as soon as the last waiting record is finished, or the next record with a due time would keep the
@@ -276,6 +300,25 @@ final class QueueIntake {
                     : 0;
         }
         return count;
+    }
+
+    /// Whether no member fetches the partition.
+    boolean isIdle() {
+        return idle;
+    }
+
+    void setIdle(boolean idle) {
+        this.idle = idle;
+    }
+
+    /// What a reload as an idle queue would release while memory is short. Due records would all enter again.
+    long reclaimableBytes() {
+        // A reload restarts back-offs. If it did so repeatedly, workers that run only at times might never get these.
+        if (settings.backoff().firstMs() > 0
+                && window.byOffset().values().stream().anyMatch(QueuedRecord::awaitsRetrySinceLoad)) {
+            return 0;
+        }
+        return (long) Math.max(0, window.size() - window.delayed().size() - MIN_IDLE_UNFINISHED) * RECORD_BYTES;
     }
 
     /// After the window has changed its size.

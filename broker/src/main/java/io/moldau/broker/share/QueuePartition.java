@@ -98,6 +98,7 @@ public final class QueuePartition {
         this.nextReadNanos = shared.time().nanoseconds();
         this.nextSaveNanos = nextReadNanos;
         this.prefetch = new DuePrefetch(shared.queues().windowMemory(), nextReadNanos);
+        intake.setIdle(true);
     }
 
     private Now now() {
@@ -106,10 +107,15 @@ public final class QueuePartition {
 
     // --- fetching ---
 
+    /// For a member's fetch, so the queue stops being idle.
     public boolean hasReady() {
         int maxLocks = shared.settings().partitionMaxRecordLocks(groupId);
         owner.checkSettings();
         synchronized (owner) {
+            if (intake.isIdle()) {
+                intake.setIdle(false);
+                review();
+            }
             return owner.delivers() && records.hasReady(maxLocks);
         }
     }
@@ -333,6 +339,25 @@ public final class QueuePartition {
         if (ready) {
             owner.tell(0);
         }
+    }
+
+    /// Makes a queue without members idle. It gives up its window no earlier than at the next call, so that a worker's
+    /// restart costs no reload.
+    ///
+    /// @return the bytes that it is about to release
+    long reclaimIfIdle(boolean memoryIsShort) {
+        long bytes;
+        synchronized (owner) {
+            if (owner.hasUsers()) {
+                return 0;
+            }
+            bytes = memoryIsShort && intake.isIdle() ? intake.reclaimableBytes() : 0;
+            intake.setIdle(true);
+            if (bytes > 0) {
+                owner.reload();
+            }
+        }
+        return bytes;
     }
 
     /// Why it has not been able to read for some time; null if it has.

@@ -22,6 +22,8 @@ final class QueuedRecord {
     /// Whether its state is stored with the [DelayedRecords].
     final boolean delayed;
 
+    private final int loadedDeliveries;
+
     Stage stage = Stage.BLOCKED;
     int deliveries;
     long notBeforeNanos;
@@ -46,6 +48,11 @@ final class QueuedRecord {
         this.facts = facts;
         this.delayed = delayed;
         this.deliveries = deliveries;
+        this.loadedDeliveries = deliveries;
+    }
+
+    boolean awaitsRetrySinceLoad() {
+        return deliveries > 0 && deliveries == loadedDeliveries && stage != Stage.ENDING;
     }
 
     long offset() {

@@ -258,11 +258,13 @@ public final class SharePartition implements PartitionWatcher {
                 : wanted.equals(queueSettings) && services.settings().isReadCommitted(key.groupId()) == readsCommitted;
         if (same) {
             revision = now;
-            return;
+        } else {
+            reload();
         }
-        synchronized (this) {
-            stopping = true;
-        }
+    }
+
+    synchronized void reload() {
+        stopping = true;
         // The caller may hold a session's monitor.
         services.background().execute(this::endIfUnused);
     }
@@ -270,6 +272,10 @@ public final class SharePartition implements PartitionWatcher {
     private QueueSettings wantedSettings() {
         return services.settings()
                 .queue(key.groupId(), partition.topicPartition().topic());
+    }
+
+    synchronized boolean hasUsers() {
+        return users > 0;
     }
 
     boolean isOver() {

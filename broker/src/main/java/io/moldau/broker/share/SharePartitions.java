@@ -3,6 +3,7 @@ package io.moldau.broker.share;
 import io.moldau.broker.replica.Partition;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.memory.MemoryShare;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -148,6 +149,21 @@ public final class SharePartitions implements AutoCloseable {
     /// Retention waits for the stored start offsets of work queues, and an idle one makes no other write.
     public void saveStarts() {
         all.values().forEach(SharePartition::saveStart);
+    }
+
+    /// Unloads idle work queues while over half of the memory for windows is used. They read ahead within a quarter of
+    /// it, so they do not take it back when they are loaded again. To be called regularly.
+    public void reclaimIdleWindows() {
+        MemoryShare memory = services.queues().windowMemory();
+        long excessBytes = memory.used() - memory.limit() / 2;
+        for (SharePartition share : all.values()) {
+            QueuePartition queue = share.queue();
+            long bytes = queue == null ? 0 : queue.reclaimIfIdle(excessBytes > 0);
+            if (bytes > 0) {
+                excessBytes -= bytes;
+                memory.countEvictions(1);
+            }
+        }
     }
 
     /// For each work queue that cannot read one of its partitions, the text of a hazard.

@@ -26,6 +26,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A work queue on a log of facts, with the coordinator's state beside it.
@@ -40,7 +41,7 @@ class QueueRecordsTest {
 
     private final List<RecordFacts> log = new ArrayList<>();
     private final TreeMap<Long, RecordRun> storedRuns = new TreeMap<>();
-    private final MemoryShare windows = MemoryShare.unlimited(MemoryUse.QUEUE_WINDOWS);
+    private MemoryShare windows = MemoryShare.unlimited(MemoryUse.QUEUE_WINDOWS);
     private final ShareCounters counters = new ShareCounters();
     private MemoryShare waiting = MemoryShare.unlimited(MemoryUse.DELAYED_RECORDS);
     private Snapshot stored = new Snapshot(0, 0, List.of());
@@ -324,6 +325,77 @@ class QueueRecordsTest {
         assertThat(stored.runs()).hasSize(1);
         assertThat(stored.queue().size()).isLessThan(40);
         assertThat(stored.doneAboveStart()).isEqualTo(1);
+    }
+
+    private static QueueSettings backoff() {
+        return new QueueSettings(true, new QueueSettings.Backoff(100, 100, 1, 0), 0, false, false, HeaderFilter.ALL);
+    }
+
+    /// Loads a queue that reads ahead and delivers nothing.
+    private QueueRecords readAhead(boolean idle) throws IOException {
+        QueueRecords queue = load(backoff());
+        QueueIntake intake = queue.intake();
+        intake.setIdle(idle);
+        while (intake.scanBudget() > 0 && intake.position() < log.size()) {
+            long end = Math.min(log.size(), intake.position() + intake.scanBudget());
+            queue.scanned(scan(intake.position(), end, false), now());
+        }
+        assertThat(queue.tick(UNLOCK, now())).isNull();
+        return queue;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 100, -1", "true, 100, 0", "false, 8, -1", "false, 8, 0"})
+    void theBacklogsOfOtherQueuesLeaveMemoryToReadPastFailingRecords(boolean idle, int others, long dueMs)
+            throws IOException {
+        windows = new MemoryShare(MemoryUse.QUEUE_WINDOWS, 1_500_000);
+        for (int i = 0; i < 1_000; i++) {
+            append(0, dueMs, RecordFacts.NEVER);
+        }
+        for (int i = 0; i < others; i++) {
+            var _ = readAhead(idle);
+        }
+
+        QueueRecords queue = load(backoff());
+        var delivered = new ArrayList<Long>();
+        for (int step = 0; step < 20; step++) {
+            List<Long> offsets = fetch(queue);
+            acknowledge(queue, offsets, Acknowledgement.RELEASE);
+            delivered.addAll(offsets);
+        }
+
+        assertThat(delivered).hasSize(1_000);
+        assertThat(windows.used()).isLessThanOrEqualTo(windows.limit());
+    }
+
+    @Test
+    void recordsOfAnIdleQueueExpireWhileMemoryIsShort() throws IOException {
+        windows.reserve(windows.limit());
+        for (int i = 0; i < 100; i++) {
+            append(0, -1, 0);
+        }
+        QueueRecords queue = load(DELAYS);
+        queue.intake().setIdle(true);
+
+        assertThat(drain(queue)).isEmpty();
+        assertThat(counters.expired()).isEqualTo(100);
+    }
+
+    @Test
+    void aBackOffIsRestartedForMemoryOnlyOnceBetweenDeliveries() throws IOException {
+        for (int i = 0; i < 100; i++) {
+            append(0, -1, RecordFacts.NEVER);
+        }
+        QueueRecords queue = load(backoff());
+        acknowledge(queue, fetch(queue), Acknowledgement.RELEASE);
+        assertThat(queue.intake().reclaimableBytes()).isPositive();
+
+        queue = readAhead(true);
+        assertThat(queue.intake().reclaimableBytes()).isZero();
+
+        nowMs = 100;
+        acknowledge(queue, fetch(queue), Acknowledgement.RELEASE);
+        assertThat(queue.intake().reclaimableBytes()).isPositive();
     }
 
     @Test

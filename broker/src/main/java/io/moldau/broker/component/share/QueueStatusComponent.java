@@ -66,6 +66,7 @@ public final class QueueStatusComponent implements Component {
 
     private void round() {
         idle.shares().saveStarts();
+        idle.shares().reclaimIdleWindows();
         node.hazards().replace(Hazard.QUEUE_STALLED, idle.shares().checkStalls());
         if (!node.image().features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_4)
                 || !inRound.compareAndSet(false, true)) {

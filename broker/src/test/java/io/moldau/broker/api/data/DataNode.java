@@ -214,7 +214,7 @@ public final class DataNode implements AutoCloseable {
         timer = new TimerThread("data-node-timer", time, faults);
         var counters = new ShareCounters();
         var queues = new QueuePartition.Services(
-                MemoryShare.unlimited(MemoryUse.QUEUE_WINDOWS),
+                budget.share(MemoryUse.QUEUE_WINDOWS),
                 MemoryShare.unlimited(MemoryUse.DELAYED_RECORDS),
                 memory,
                 new Random(1),

@@ -554,6 +554,32 @@ class ShareFetchTest {
         return new QueueSettings(false, QueueSettings.NONE.backoff(), 0, false, true, HeaderFilter.ALL);
     }
 
+    @Test
+    void aQueueWithoutMembersGivesUpItsWindowWhenMemoryIsShort() {
+        MemoryShare windows = node.memory.share(MemoryUse.QUEUE_WINDOWS);
+        long ofOthers = windows.limit() / 2;
+        node.shareSettings.queue = keyOrder();
+        produce(600);
+        assertThat(fetch("a", 0)).containsExactly("0-499 x1");
+        long whole = windows.used();
+        windows.reserve(ofOthers);
+        node.sharePartitions.reclaimIdleWindows();
+        node.sharePartitions.reclaimIdleWindows();
+        assertThat(acknowledge("a", 1, 0, 9, 1)).isEqualTo(Errors.NONE);
+        assertThat(acknowledge("a", ShareSession.FINAL_EPOCH, 10, 99, 1)).isEqualTo(Errors.NONE);
+
+        node.sharePartitions.reclaimIdleWindows();
+        node.sharePartitions.reclaimIdleWindows();
+        // Sooner than any unused queue is unloaded.
+        Await.until("the release", Duration.ofSeconds(20), () -> windows.used() == ofOthers, () -> "");
+        var figures = node.sharePartitions.inspect("g", node.partition("t", 0)).join();
+
+        assertThat(figures.ready()).isEqualTo(500);
+        assertThat(windows.used() - ofOthers).isLessThan(whole / 50);
+        assertThat(fetch("b", 0).getFirst()).startsWith("100-").endsWith("x2");
+        Await.until("the whole window", () -> node.sharePartitions.inFlight() == 500);
+    }
+
     private void rejectWhileDeadLettersAreBlocked(boolean queue) {
         node.shareSettings.queue = queue ? keyOrder() : QueueSettings.NONE;
         node.letters.isWanted = true;
