@@ -45,7 +45,7 @@ public final class AlterConfigsHandler implements RequestHandler<AlterConfigsReq
             if (error == null) {
                 error = resource.resourceType() == ConfigResource.Type.BROKER_LOGGER.code()
                         ? LoggerChanges.ONE_BY_ONE
-                        : ConfigChanges.refusal(context.rights(), resource.resourceType(), resource.resourceName());
+                        : ConfigChanges.refusal(context.rights(), changes(resource));
             }
             if (error.isFailure()) {
                 changing.settle(resource, error);

@@ -3,6 +3,7 @@ package io.moldau.broker.api.controller;
 import io.moldau.broker.api.metadata.BrokerResources;
 import io.moldau.broker.api.metadata.ConfigRights;
 import io.moldau.broker.config.CordonedLogDirs;
+import io.moldau.broker.config.GroupConfigKeys;
 import io.moldau.broker.config.LogKeys;
 import io.moldau.broker.request.Rights;
 import io.moldau.common.ApiError;
@@ -60,12 +61,31 @@ final class ConfigChanges {
     }
 
     /// Whether the sender may change the settings of the resource.
-    static ApiError refusal(Rights rights, byte type, String name) {
+    static ApiError refusal(Rights rights, Resource resource) {
         try {
-            ConfigRights.demand(rights, AclOperation.ALTER_CONFIGS, type, name);
+            ConfigRights.demand(rights, AclOperation.ALTER_CONFIGS, resource.type(), resource.name());
+            if (resource.type() == ConfigResource.Type.GROUP.code()) {
+                resource.changes().forEach(change -> demandDeadLetterWrite(rights, change));
+            }
             return ApiError.NONE;
         } catch (ApiException e) {
             return e.toApiError();
+        }
+    }
+
+    /// Nodes write dead letters with their own rights, so choosing their topic needs the right to write it.
+    private static void demandDeadLetterWrite(Rights rights, Change change) {
+        var key = GroupConfigKeys.DEAD_LETTER_TOPIC_NAME;
+        String value = change.value();
+        if (value == null || change.removes() || !change.name().equals(key.name())) {
+            return;
+        }
+        String topic = key.type().parse(key.name(), value);
+        if (!topic.isEmpty() && !rights.allowTopic(AclOperation.WRITE, topic)) {
+            throw new ApiException(
+                    Errors.TOPIC_AUTHORIZATION_FAILED,
+                    "Not authorized: " + key.name() + " needs WRITE on the topic that it names. An administrator can"
+                            + " grant it with an ACL.");
         }
     }
 

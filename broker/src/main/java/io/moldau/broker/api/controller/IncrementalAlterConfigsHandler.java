@@ -55,7 +55,7 @@ public final class IncrementalAlterConfigsHandler implements RequestHandler<Incr
             AlterConfigsResource resource = resources.get(i);
             ApiError error = refused.get(i);
             if (error == null) {
-                error = ConfigChanges.refusal(context.rights(), resource.resourceType(), resource.resourceName());
+                error = ConfigChanges.refusal(context.rights(), changes(resource));
             }
             if (error.isFailure()) {
                 changing.settle(resource, error);

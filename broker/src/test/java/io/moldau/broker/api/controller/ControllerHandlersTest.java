@@ -6,6 +6,7 @@ import io.moldau.broker.api.Call;
 import io.moldau.broker.api.FakeController;
 import io.moldau.broker.api.TestMetadata;
 import io.moldau.broker.config.LogLevels;
+import io.moldau.broker.request.Rights;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
@@ -434,6 +435,39 @@ class ControllerHandlersTest {
         assertThat(response.responses())
                 .singleElement()
                 .satisfies(it -> assertThat(it.errorCode()).isEqualTo(Errors.REQUEST_TIMED_OUT.code()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"dlq.own, true", "'', true", "dlq.payroll, false", "' dlq.payroll ', false"})
+    void namingADeadLetterTopicNeedsWriteOnIt(String topic, boolean allowed) {
+        Rights rights = (operation, _, name) -> operation != AclOperation.WRITE || !name.equals("dlq.payroll");
+        String key = "errors.deadletterqueue.topic.name";
+        controller.failing(new ApiException(Errors.REQUEST_TIMED_OUT));
+        var replacement = new AlterConfigsRequestData.AlterConfigsResource()
+                .setResourceType((byte) 32)
+                .setResourceName("g")
+                .setConfigs(List.of(new AlterConfigsRequestData.AlterableConfig()
+                        .setName(key)
+                        .setValue(topic)));
+
+        var older = (AlterConfigsResponseData) new Call(ApiKey.ALTER_CONFIGS, 2)
+                .by(rights)
+                .to(
+                        new AlterConfigsHandler(forwarder, metadata.cache(), LOCAL),
+                        new AlterConfigsRequestData().setResources(List.of(replacement)))
+                .response();
+        var incremental = (IncrementalAlterConfigsResponseData) new Call(ApiKey.INCREMENTAL_ALTER_CONFIGS, 1)
+                .by(rights)
+                .to(
+                        new IncrementalAlterConfigsHandler(
+                                forwarder, metadata.cache(), LOCAL, new LoggerChanges(1, levels)),
+                        new IncrementalAlterConfigsRequestData().setResources(List.of(resource(32, "g", key, topic))))
+                .response();
+
+        Errors expected = allowed ? Errors.REQUEST_TIMED_OUT : Errors.TOPIC_AUTHORIZATION_FAILED;
+        assertThat(older.responses().getFirst().errorCode()).isEqualTo(expected.code());
+        assertThat(error(incremental.responses(), "g")).isEqualTo(expected);
+        assertThat(controller.requests()).hasSize(allowed ? 2 : 0);
     }
 
     @Test
