@@ -130,7 +130,8 @@ final class QueueChecker {
             case EXPIRED ->
                 WorkQueues.writesExpired(seed)
                         && WorkQueues.expires(sequence)
-                        && records.timestampMs(offset) + WorkQueues.EXPIRY_MS <= clocks.latestUntil(clocks.nowMs());
+                        && records.timestampMs(offset) + WorkQueues.expiryMs(seed, sequence)
+                                <= clocks.latestUntil(clocks.nowMs());
         };
         if (!hasReason || content < 0 || WorkQueues.isFiltered(seed, sequence)) {
             cluster.fail("there is no reason for " + letter, null);
@@ -182,7 +183,8 @@ final class QueueChecker {
         if (WorkQueues.isFiltered(seed, sequence)) {
             return "against the filter";
         }
-        if (WorkQueues.expires(sequence) && records.timestampMs(offset) + WorkQueues.EXPIRY_MS < earliestMs) {
+        if (WorkQueues.expires(sequence)
+                && records.timestampMs(offset) + WorkQueues.expiryMs(seed, sequence) < earliestMs) {
             return "after its expiry";
         }
         if (WorkQueues.isDelayed(seed, sequence)) {

@@ -19,7 +19,7 @@ final class WorkQueues {
 
     static final String LETTERS = "dlq.queue";
     static final int DELIVERY_LIMIT = 4;
-    static final int EXPIRY_MS = 1_500;
+    private static final int EXPIRY_MS = 1_500;
 
     /// The stored state of a work queue has up to two ranges of 20 bytes for each of 10,000 unfinished records. A node
     /// accepts no segment size below 1 MiB.
@@ -95,6 +95,11 @@ final class WorkQueues {
         return sequence % 13 == 5;
     }
 
+    /// After the record's timestamp. A produce is refused unless that is later than the due time.
+    static int expiryMs(long seed, int sequence) {
+        return isDelayed(seed, sequence) ? Math.max(EXPIRY_MS, delayMs(sequence) + 1) : EXPIRY_MS;
+    }
+
     static boolean isPoisoned(int sequence) {
         return sequence % 97 == 7;
     }
@@ -121,7 +126,7 @@ final class WorkQueues {
             headers.add(header(QueueHeaders.DELIVER_AFTER, Integer.toString(delayMs(sequence))));
         }
         if (expires(sequence)) {
-            headers.add(header(QueueHeaders.EXPIRES_AFTER, Integer.toString(EXPIRY_MS)));
+            headers.add(header(QueueHeaders.EXPIRES_AFTER, Integer.toString(expiryMs(seed, sequence))));
         }
         return headers;
     }

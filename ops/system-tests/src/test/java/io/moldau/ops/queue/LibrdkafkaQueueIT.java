@@ -188,7 +188,7 @@ class LibrdkafkaQueueIT {
             var jobs = new ArrayList<ProducerRecord<String, String>>();
             jobs.add(job("expiry", null, "1", EXPIRES_AT, nowMs - 1));
             jobs.add(new ProducerRecord<>("expiry", 0, nowMs - 2 * HOUR_MS, null, "2"));
-            jobs.add(job("expiry", null, "3", DELIVER_AT, nowMs + 600, EXPIRES_AT, nowMs + 590));
+            jobs.add(job("expiry", null, "3", DELIVER_AT, nowMs - 600, EXPIRES_AT, nowMs - 590));
             for (int i = 4; i < records; i++) {
                 jobs.add(job("expiry", null, Integer.toString(i), EXPIRES_AT, nowMs + 2L * i));
             }

@@ -194,7 +194,7 @@ class QueueIT {
                 List.of(
                         job("expiry", null, "by header", EXPIRES_AT, nowMs - 1, "trace", "t-1"),
                         new ProducerRecord<>("expiry", 0, nowMs - 2 * HOUR_MS, null, "by ttl"),
-                        job("expiry", null, "before due", DELIVER_AT, nowMs + 300, EXPIRES_AT, nowMs + 200),
+                        job("expiry", null, "overdue", DELIVER_AT, nowMs - 300, EXPIRES_AT, nowMs - 200),
                         job("expiry", null, "fresh", DELIVER_AT, nowMs + 400, EXPIRES_AT, nowMs + HOUR_MS)));
 
         assertThat(receive("expiry", 1, ACCEPT_ALL)).extracting(Delivery::value).containsExactly("fresh");
@@ -202,7 +202,7 @@ class QueueIT {
         var letters = read("dlq.expiry", 3);
         assertThat(letters)
                 .extracting(ConsumerRecord::value)
-                .containsExactlyInAnyOrder("by header", "by ttl", "before due");
+                .containsExactlyInAnyOrder("by header", "by ttl", "overdue");
         assertThat(letters)
                 .filteredOn(it -> it.value().equals("by header"))
                 .extracting(it -> new String(it.headers().lastHeader("trace").value(), UTF_8))

@@ -157,6 +157,11 @@ public final class QueueHeaders implements RecordScan.HeaderSink {
             }
         }
         long dueMs = dueMs(timestamp);
+        long expiresMs = expiresMs(timestamp);
+        if (expiresMs != NONE && expiresMs <= dueMs) {
+            return "expires at " + expiresMs + " and is due at " + dueMs + ", so it could never be delivered: shorten"
+                    + " the delay or let it expire later (" + EXPIRES_AFTER + " counts from the record's timestamp)";
+        }
         long delayMs = dueMs - (timestamp < 0 ? nowMs : timestamp);
         if (dueMs != NONE && retentionMs >= 0 && delayMs >= retentionMs) {
             return "is due " + delayMs + " ms after its timestamp, when retention.ms, which is " + retentionMs
