@@ -3,7 +3,6 @@ package io.moldau.ops.admin;
 import io.moldau.broker.NodeView;
 import io.moldau.broker.request.Rights;
 import io.moldau.common.acl.AclOperation;
-import io.moldau.common.acl.ResourceType;
 import io.moldau.common.hazard.Hazards;
 import io.moldau.ops.metrics.LiveRates;
 import io.moldau.ops.state.BrokerCalls;
@@ -117,22 +116,15 @@ final class Api {
                         Need.topic(AclOperation.DESCRIBE),
                         asked ->
                                 why.replica(observation.existing(asked.named("topic")), asked.numberNamed("partition")))
-                .add(
-                        "/api/v1/groups",
-                        Need.NOTHING,
-                        asked -> groups.list(
-                                asked.rights().mayCluster(AclOperation.DESCRIBE)
-                                        ? group -> true
-                                        : group ->
-                                                asked.rights().may(AclOperation.DESCRIBE, ResourceType.GROUP, group)))
+                .add("/api/v1/groups", Need.NOTHING, asked -> groups.list(GroupAnswers.listedFor(asked.rights())))
                 .add(
                         "/api/v1/groups/{group}",
                         Need.group(AclOperation.DESCRIBE),
-                        asked -> groups.one(asked.named("group")))
+                        asked -> groups.one(asked.named("group"), asked.rights()))
                 .add(
                         "/api/v1/groups/{group}/why",
                         Need.group(AclOperation.DESCRIBE),
-                        asked -> why.group(asked.named("group")))
+                        asked -> why.group(asked.named("group"), asked.rights()))
                 .add(
                         "/api/v1/groups/{group}/queue",
                         Need.group(AclOperation.DESCRIBE),

@@ -52,6 +52,13 @@ final class GroupAnswers {
         return readers;
     }
 
+    /// The ids of the groups that the caller may list.
+    static Predicate<String> listedFor(Rights rights) {
+        return rights.mayCluster(AclOperation.DESCRIBE)
+                ? _ -> true
+                : group -> rights.may(AclOperation.DESCRIBE, ResourceType.GROUP, group);
+    }
+
     /// @param shown which of them whoever asks may see
     Answers.Groups list(Predicate<String> shown) {
         ClusterGroups.Report report = report();
@@ -76,26 +83,21 @@ final class GroupAnswers {
                 group.coordinator(),
                 group.members().size(),
                 entry.lags().lags().size(),
-                lagRecords(entry.lags()),
-                lagSeconds(entry.lags()),
+                lagRecords(entry.lags().lags()),
+                lagSeconds(entry.lags().lags()),
                 group.kind(),
                 group.readsPartitions(),
                 entry.described());
     }
 
-    private static long lagRecords(GroupLags.Group group) {
-        return group.lags().stream()
-                .mapToLong(lag -> Math.max(0, lag.records()))
-                .sum();
+    private static long lagRecords(List<GroupLags.Lag> lags) {
+        return lags.stream().mapToLong(lag -> Math.max(0, lag.records())).sum();
     }
 
     /// The oldest unread record's age; null as long as one partition's is not known.
-    private static @Nullable Double lagSeconds(GroupLags.Group group) {
-        return group.lags().stream().allMatch(lag -> lag.seconds() >= 0)
-                ? group.lags().stream()
-                        .mapToDouble(GroupLags.Lag::seconds)
-                        .max()
-                        .orElse(0)
+    private static @Nullable Double lagSeconds(List<GroupLags.Lag> lags) {
+        return lags.stream().allMatch(lag -> lag.seconds() >= 0)
+                ? lags.stream().mapToDouble(GroupLags.Lag::seconds).max().orElse(0)
                 : null;
     }
 
@@ -111,11 +113,15 @@ final class GroupAnswers {
         return entry;
     }
 
-    Answers.Group one(String id) {
+    /// With the offsets and the lag in the topics that the caller may describe.
+    Answers.Group one(String id, Rights rights) {
         ClusterGroups.Report report = report();
         ClusterGroups.Entry entry = existing(report, id);
         GroupReport.Group group = entry.group();
         Map<TopicPartition, String> members = GroupReport.owners(group);
+        List<GroupLags.Lag> lags = entry.lags().lags().stream()
+                .filter(lag -> rights.may(AclOperation.DESCRIBE, ResourceType.TOPIC, lag.topic()))
+                .toList();
         return new Answers.Group(
                 group.id(),
                 group.type(),
@@ -124,8 +130,8 @@ final class GroupAnswers {
                 group.assignor(),
                 group.coordinator(),
                 report.atMs(),
-                lagRecords(entry.lags()),
-                lagSeconds(entry.lags()),
+                lagRecords(lags),
+                lagSeconds(lags),
                 group.members().stream()
                         .map(member -> new Answers.GroupMember(
                                 member.id(),
@@ -133,7 +139,7 @@ final class GroupAnswers {
                                 member.host(),
                                 member.assigned().size()))
                         .toList(),
-                entry.lags().lags().stream()
+                lags.stream()
                         .sorted(Comparator.comparing(GroupLags.Lag::topic).thenComparing(GroupLags.Lag::partition))
                         .map(lag -> partition(lag, entry, members))
                         .toList(),

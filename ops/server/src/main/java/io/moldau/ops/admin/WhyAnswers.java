@@ -1,7 +1,10 @@
 package io.moldau.ops.admin;
 
 import io.moldau.broker.NodeView;
+import io.moldau.broker.request.Rights;
 import io.moldau.common.TopicPartition;
+import io.moldau.common.acl.AclOperation;
+import io.moldau.common.acl.ResourceType;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.ops.report.Diagnosis;
 import io.moldau.ops.report.Explanation;
@@ -111,7 +114,7 @@ final class WhyAnswers {
         return answer("broker " + id, Explanation.broker(picture(topic -> true), id));
     }
 
-    Answers.Findings group(String id) {
+    Answers.Findings group(String id, Rights rights) {
         Finding nobody = Explanation.coordinator(picture("__consumer_offsets"::equals), id);
         if (nobody != null) {
             return answer("group " + id, List.of(nobody));
@@ -122,21 +125,36 @@ final class WhyAnswers {
             return answer("group " + id, List.of(Explanation.undescribed(id, report.gap() + ".")));
         }
         if (entry == null) {
-            List<String> others =
-                    report.groups().stream().map(it -> it.group().id()).toList();
+            List<String> others = report.groups().stream()
+                    .map(it -> it.group().id())
+                    .filter(GroupAnswers.listedFor(rights))
+                    .toList();
             return answer("group " + id, List.of(Explanation.noGroup(id, others)));
         }
         if (!entry.described()) {
             return answer("group " + id, List.of(Explanation.undescribed(id, "its coordinator did not return them.")));
         }
-        GroupReport now = entry.report();
+        List<GroupReport.Position> all = entry.report().positions();
+        List<GroupReport.Position> shown = all.stream()
+                .filter(it -> rights.may(
+                        AclOperation.DESCRIBE,
+                        ResourceType.TOPIC,
+                        it.partition().topic()))
+                .toList();
+        var now = new GroupReport(entry.group(), shown);
         Set<String> topics = new TreeSet<>();
         now.positions().forEach(position -> topics.add(position.partition().topic()));
         Map<TopicPartition, Long> still = new HashMap<>(entry.still());
         still.values().removeIf(seconds -> seconds < STILL_SECONDS);
         Map<TopicPartition, Long> starts = leaders.starts(
                 now.positions().stream().map(GroupReport.Position::partition).collect(Collectors.toSet()));
-        return answer("group " + id, Explanation.group(picture(topics::contains), now, starts, still));
+        List<Finding> findings = new ArrayList<>(Explanation.group(picture(topics::contains), now, starts, still));
+        if (shown.size() < all.size()) {
+            findings.add(Finding.note(
+                    "These findings leave out the group's topics that you may not describe.",
+                    "An administrator can grant DESCRIBE on them with an ACL."));
+        }
+        return answer("group " + id, findings);
     }
 
     private Answers.Findings answer(String subject, List<Finding> findings) {

@@ -283,7 +283,9 @@ public final class Explanation {
         return Finding.problem(
                 "There is no group " + id
                         + ": no consumer has joined or committed under this name, or it was deleted or has expired.",
-                nearest == null ? "There are no groups at all." : "The nearest name is " + nearest + ".");
+                nearest == null
+                        ? "There are no groups that you may describe."
+                        : "The nearest name is " + nearest + ".");
     }
 
     /// @param before the same group a moment ago

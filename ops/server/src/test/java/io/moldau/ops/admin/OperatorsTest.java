@@ -26,6 +26,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -65,6 +67,8 @@ class OperatorsTest {
                     .get();
             admin.createAcls(List.of(
                             allow("alice", ResourceType.TOPIC, "orders", AclOperation.READ),
+                            allow("alice", ResourceType.GROUP, "billing", AclOperation.DESCRIBE),
+                            allow("alice", ResourceType.GROUP, "pay", AclOperation.DESCRIBE),
                             allow("carol", ResourceType.CLUSTER, CLUSTER, AclOperation.DESCRIBE)))
                     .all()
                     .get();
@@ -192,6 +196,27 @@ class OperatorsTest {
                 .contains("\"orders\"")
                 .doesNotContain("salaries");
         assertThat(getInTurn("root:of-root", "/api/v1/topics").body()).contains("\"orders\"", "\"salaries\"");
+    }
+
+    @Test
+    void aGroupShowsOnlyWhatOneMayDescribe() throws Exception {
+        // Past the end, so that the explanation names both topics.
+        var offset = new OffsetAndMetadata(7);
+        var offsets = Map.of(new TopicPartition("orders", 0), offset, new TopicPartition("salaries", 0), offset);
+        try (var admin = admin()) {
+            admin.alterConsumerGroupOffsets("payroll", offsets).all().get();
+            admin.alterConsumerGroupOffsets("billing", offsets).all().get();
+        }
+
+        for (String path : List.of("/api/v1/groups/billing", "/api/v1/groups/billing/why")) {
+            Await.until(path, () -> getInTurn("root:of-root", path).body().contains("salaries"));
+            assertThat(getInTurn("alice:of-alice", path).body())
+                    .contains("orders")
+                    .doesNotContain("salaries");
+        }
+        String missing = "/api/v1/groups/pay/why";
+        Await.until(missing, () -> getInTurn("root:of-root", missing).body().contains("payroll"));
+        assertThat(getInTurn("alice:of-alice", missing).body()).doesNotContain("payroll");
     }
 
     @Test
