@@ -3,6 +3,7 @@ package io.moldau.broker.net;
 import io.moldau.broker.quota.Allowance;
 import io.moldau.broker.quota.ClientAllowances;
 import io.moldau.broker.quota.ClientQuotas;
+import io.moldau.broker.quota.FetchCredit;
 import io.moldau.broker.request.ThrottleTime;
 import io.moldau.wire.protocol.ApiKey;
 import io.moldau.wire.protocol.Message;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class ConnectionQuota {
 
     private final ClientQuotas quotas;
+    private final FetchCredit fetchCredit = new FetchCredit();
     private ClientAllowances allowances = ClientAllowances.NONE;
     private @Nullable String principal;
     private @Nullable String clientId;
@@ -26,10 +28,10 @@ final class ConnectionQuota {
     @SuppressWarnings({"ReferenceEquality", "StringEquality"}) // another string of the same text costs a look-up
     ClientAllowances of(String nowPrincipal, @Nullable String nowClientId) {
         if (nowClientId != null && nowClientId.length() > ClientQuotas.LONGEST_KEPT_CLIENT_ID) {
-            return quotas.of(nowPrincipal, nowClientId);
+            return quotas.of(nowPrincipal, nowClientId).withFetchCredit(fetchCredit);
         }
         if (nowPrincipal != principal || nowClientId != clientId || !quotas.isCurrent(allowances)) {
-            allowances = quotas.of(nowPrincipal, nowClientId);
+            allowances = quotas.of(nowPrincipal, nowClientId).withFetchCredit(fetchCredit);
             principal = nowPrincipal;
             clientId = nowClientId;
         }

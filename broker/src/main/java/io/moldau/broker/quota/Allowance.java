@@ -3,6 +3,7 @@ package io.moldau.broker.quota;
 import io.moldau.metadata.quota.QuotaKey;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /// What one quota leaves to those who share it on this node. Thread-safe, without locks.
 ///
@@ -23,6 +24,9 @@ public final class Allowance {
     private final LongAdder throttledMs = new LongAdder();
     private volatile double limit;
     private volatile boolean retired;
+
+    /// When [#useSpare] first counted something after the last response; null if it has not.
+    private volatile @Nullable Long onlyCreditsSinceNanos;
 
     /// @param samples `quota.window.num`
     /// @param sampleSeconds `quota.window.size.seconds`
@@ -75,6 +79,13 @@ public final class Allowance {
     /// Counts what was used, whether there was enough left or not.
     public void use(long amount, long nowNanos) {
         window.add(amount, nowNanos);
+        served();
+    }
+
+    private void served() {
+        if (onlyCreditsSinceNanos != null) {
+            onlyCreditsSinceNanos = null;
+        }
     }
 
     /// How long whoever shares this has to wait, in milliseconds; 0 if it is not used up.
@@ -89,14 +100,18 @@ public final class Allowance {
     /// @return 0, or how long to wait in milliseconds; then nothing was counted
     public int tryUse(long amount, long nowNanos) {
         boolean tooLarge = amount > mostAtOnce();
-        if (tooLarge && window.isEmpty(nowNanos)) {
-            window.add(amount, nowNanos);
+        // A credit ends with its connection, so a client that reconnects could fill the window with them for ever.
+        boolean onlyCredits = onlyCreditsSinceNanos instanceof Long since && nowNanos - since >= window.lengthNanos();
+        if (onlyCredits || (tooLarge && window.isEmpty(nowNanos))) {
+            use(amount, nowNanos);
             return 0;
         }
         window.add(amount, nowNanos);
         int waitMs = throttleMs(nowNanos);
         if (waitMs > 0) {
             window.add(-amount, nowNanos);
+        } else {
+            served();
         }
         return tooLarge ? (int) Math.min(waitMs, TimeUnit.NANOSECONDS.toMillis(window.lengthNanos())) : waitMs;
     }
@@ -116,6 +131,9 @@ public final class Allowance {
         long used = Math.clamp((long) Math.max(left / 2, left - perSample()), 0, most);
         if (used > 0) {
             window.add(used, nowNanos);
+            if (onlyCreditsSinceNanos == null) {
+                onlyCreditsSinceNanos = nowNanos;
+            }
         }
         return used;
     }

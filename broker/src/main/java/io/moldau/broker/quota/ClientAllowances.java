@@ -28,6 +28,10 @@ public record ClientAllowances(
         this(quotas, produce, fetch, request, new FetchCredit());
     }
 
+    public ClientAllowances withFetchCredit(FetchCredit credit) {
+        return fetch == null ? this : new ClientAllowances(quotas, produce, fetch, request, credit);
+    }
+
     public boolean isNone() {
         return produce == null && fetch == null && request == null;
     }

@@ -37,6 +37,18 @@ class SharedAllowanceTest {
     }
 
     @ParameterizedTest
+    @ValueSource(ints = {400_000, 1_000_000})
+    void aConsumerThatLosesItsCreditIsServedOnceItIsAlone(int batchBytes) {
+        var quota = new Allowance(QuotaKey.CONSUMER_BYTE_RATE, "", "app", LIMIT, 11, 1);
+        quota.use(200_000, 0);
+        long ms = 0;
+        for (int waitMs = 1; waitMs > 0; ms += waitMs) {
+            assertThat(ms).isLessThan(15_000);
+            waitMs = new FetchCredit().tryUse(quota, batchBytes, TimeUnit.MILLISECONDS.toNanos(ms));
+        }
+    }
+
+    @ParameterizedTest
     @ValueSource(ints = {90_000, 400_000})
     void largeBatchesAdvanceBesideABacklogOfSmallOnes(int batchBytes) {
         var quota = new Allowance(QuotaKey.CONSUMER_BYTE_RATE, "", "app", LIMIT, 11, 1);
