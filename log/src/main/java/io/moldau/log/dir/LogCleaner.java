@@ -26,8 +26,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
@@ -76,7 +76,7 @@ public final class LogCleaner {
     private final AtomicLong releases = new AtomicLong();
 
     // All three guarded by this.
-    private final Set<TopicPartition> inProgress = new HashSet<>();
+    private final Map<TopicPartition, @Nullable Path> inProgress = new HashMap<>();
     private final Map<TopicPartition, Uncleanable> failures = new HashMap<>();
     private final Map<PartitionLog, Expiring> expiring = new HashMap<>();
 
@@ -122,6 +122,11 @@ public final class LogCleaner {
         return !inProgress.isEmpty();
     }
 
+    /// A stalled directory that a compaction or repair is waiting for.
+    public synchronized Optional<Path> awaitedDirectory() {
+        return dirs.stalled().stream().filter(inProgress::containsValue).findAny();
+    }
+
     /// The logs that could not be compacted and are left alone for a while.
     public synchronized Set<TopicPartition> uncleanable() {
         return Set.copyOf(failures.keySet());
@@ -136,7 +141,12 @@ public final class LogCleaner {
     ///
     /// @return false if it is at work there
     synchronized boolean claim(TopicPartition partition) {
-        return inProgress.add(partition);
+        if (inProgress.containsKey(partition)) {
+            return false;
+        }
+        // With the directory, since the log may be deleted while the work hangs.
+        inProgress.put(partition, dirs.get(partition) instanceof PartitionLog log ? log.logDir() : null);
+        return true;
     }
 
     synchronized void release(TopicPartition partition) {
@@ -194,7 +204,7 @@ public final class LogCleaner {
 
     private synchronized boolean isAvailable(PartitionLog log, long nowMs) {
         var failure = failures.get(log.topicPartition());
-        return !inProgress.contains(log.topicPartition())
+        return !inProgress.containsKey(log.topicPartition())
                 && !dirs.stalled().contains(log.logDir())
                 && (failure == null || nowMs >= failure.retryAtMs());
     }

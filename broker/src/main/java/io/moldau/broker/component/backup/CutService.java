@@ -96,6 +96,12 @@ public final class CutService implements NodeRequestHandler {
     private CutResponse serve(Step step, long token) {
         return switch (step) {
             case PAUSE_COMPACTION, RENEW -> {
+                // The backup would wait without end, and keep compaction paused on all other disks of the cluster.
+                cleaner.awaitedDirectory().ifPresent(directory -> {
+                    throw Steps.passing("A compaction on broker " + node.nodeId()
+                            + " waits for the stalled log directory " + directory
+                            + ". Backups continue when its disk responds or that broker is stopped.");
+                });
                 lease(token, step == Step.RENEW);
                 yield CutResponse.newBuilder().setCompacting(cleaner.isAtWork()).build();
             }

@@ -22,8 +22,10 @@ import io.moldau.testing.MockTime;
 import io.moldau.wire.record.BatchBuilder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -116,6 +118,24 @@ class CleanersTest {
         write(1);
         await(cleaned);
         assertThat(log.cleanedUpTo()).isEqualTo(4);
+    }
+
+    @Test
+    void aStalledDirectoryIsSkippedAndNamedWhileACompactionIsInIt() {
+        var cleaner = dirs.cleaner();
+        dirs.setStalled(Set.of(log.logDir()));
+        assertThat(cleaner.cleanNext(MEMORY, _ -> true)).isFalse();
+        dirs.setStalled(Set.of());
+
+        var awaited = new HashSet<Path>();
+        cleaner.cleanNext(MEMORY, _ -> {
+            dirs.setStalled(Set.of(log.logDir()));
+            cleaner.awaitedDirectory().ifPresent(awaited::add);
+            return true;
+        });
+
+        assertThat(awaited).containsExactly(log.logDir());
+        assertThat(cleaner.awaitedDirectory()).isEmpty();
     }
 
     @Test
