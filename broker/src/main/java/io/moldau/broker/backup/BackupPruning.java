@@ -9,17 +9,23 @@ import io.moldau.metadata.message.SavedCut;
 import io.moldau.metadata.message.SavedRange;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// Deletes old cuts of one source, and the objects that nothing needs then. It may run beside a backup or a restore.
 ///
 /// The order is what makes that safe. A run writes its checkpoint before it uploads, then checks that the cut which it
 /// continues still exists, and deletes the checkpoint after it has written its own cut. So objects are listed and cuts
 /// are deleted first, then checkpoints are read, and the remaining cuts last. A [CutPin] works like a checkpoint.
-public record BackupPruning(BackupStore store, String source) {
+/// Each [ListedRange] of the objects goes through that order by itself.
+///
+/// @param maxObjects the most names of objects in memory
+public record BackupPruning(BackupStore store, String source, int maxObjects) {
+    /// About 40 MiB of a command's 128. Fewer would cost time, because all kept cuts are read for each range.
+    private static final int MAX_OBJECTS = 200_000;
+    /// Further ones are left to the next prune.
+    private static final int MAX_UNFINISHED_UPLOADS = 10_000;
     /// A run rewrites its checkpoint far more often. One that finds it deleted gives up.
     private static final long ABANDONED_MS = TimeUnit.DAYS.toMillis(1);
     /// A pin is written once, so this is the longest restore that it protects.
@@ -27,24 +33,69 @@ public record BackupPruning(BackupStore store, String source) {
 
     public record Result(int cuts, int keptCuts, int objects, long bytes) {}
 
+    public BackupPruning(BackupStore store, String source) {
+        this(store, source, MAX_OBJECTS);
+    }
+
     /// Keeps what a restore to `sinceMs` or any later time needs, and so always the newest cut. An incomplete
     /// cut does not replace the complete one before it.
     ///
-    /// @throws StoreException before anything is deleted, if the newest cut lacks an object; before any record is
-    ///     deleted, if a kept cut, checkpoint, pin or page cannot be read
+    /// @throws StoreException before anything is deleted, if the newest cut lacks an object; before any record that
+    ///     it may refer to is deleted, if a kept cut, checkpoint, pin or page cannot be read
     public Result prune(long sinceMs, long nowMs) throws StoreException {
-        String own = source + "/";
         ObjectStore objects = store.objects();
         List<CutName> cuts = cuts();
-        Map<String, Long> unused = new TreeMap<>();
-        objects.forEach(BackupStore.DATA + own, entry -> unused.put(entry.key(), entry.size()));
+        ListedRange first = list("");
         Set<String> unfinished = new HashSet<>();
-        objects.abortUploads(BackupStore.DATA + own, key -> {
-            unfinished.add(key);
+        objects.abortUploads(own(BackupStore.DATA), key -> {
+            if (unfinished.size() < MAX_UNFINISHED_UPLOADS) {
+                unfinished.add(key);
+            }
             return false;
         });
-        requireComplete(cuts.getFirst(), unused);
+        for (ListedRange range = first; range != null; range = next(range)) {
+            requireComplete(cuts.getFirst(), range);
+        }
+        int old = deleteOldCuts(cuts, sinceMs);
+        objects.forEach(own(BackupStore.RUNNING), checkpoint -> {
+            if (nowMs - checkpoint.modifiedMs() > ABANDONED_MS) {
+                objects.delete(List.of(checkpoint.key()));
+            }
+        });
 
+        int deleted = 0;
+        long bytes = 0;
+        for (ListedRange range = first.isWholeListing() ? first : list(""); range != null; range = next(range)) {
+            removeNeeded(range, unfinished, nowMs);
+            objects.delete(List.copyOf(range.sizes().keySet()));
+            deleted += range.sizes().size();
+            bytes += range.sizes().values().stream().mapToLong(Long::longValue).sum();
+        }
+        if (!unfinished.isEmpty()) {
+            objects.abortUploads(own(BackupStore.DATA), unfinished::contains);
+        }
+        return new Result(old, cuts.size() - old, deleted, bytes);
+    }
+
+    private String own(String area) {
+        return area + source + "/";
+    }
+
+    private ListedRange list(String after) throws StoreException {
+        return ListedRange.list(store.objects(), own(BackupStore.DATA), after, maxObjects);
+    }
+
+    /// Empties a range that has a successor, so that only one is in memory.
+    private @Nullable ListedRange next(ListedRange range) throws StoreException {
+        String end = range.end();
+        if (end == null) {
+            return null;
+        }
+        range.sizes().clear();
+        return list(end);
+    }
+
+    private int deleteOldCuts(List<CutName> cuts, long sinceMs) throws StoreException {
         List<CutName> due = cuts.stream().filter(cut -> cut.timeMs() <= sinceMs).toList();
         CutName complete =
                 due.stream().filter(cut -> !cut.isIncomplete()).findFirst().orElse(null);
@@ -53,37 +104,29 @@ public record BackupPruning(BackupStore store, String source) {
         for (CutName cut : old.reversed()) {
             store.delete(BackupStore.CUTS, cut);
         }
-        objects.forEach(BackupStore.RUNNING + own, checkpoint -> {
-            if (nowMs - checkpoint.modifiedMs() > ABANDONED_MS) {
-                objects.delete(List.of(checkpoint.key()));
-            }
-        });
+        return old.size();
+    }
 
+    /// Leaves in `range` and `unfinished` only what nothing needs.
+    private void removeNeeded(ListedRange range, Set<String> unfinished, long nowMs) throws StoreException {
+        ObjectStore objects = store.objects();
         var pages = new VisitedPages();
-        for (CutName running : store.names(BackupStore.RUNNING, own)) {
-            keep(unlessEnded(BackupStore.RUNNING + running.path()), pages, unused.keySet());
-            unused.keySet().removeIf(key -> key.contains(running.run()));
+        for (CutName running : store.names(BackupStore.RUNNING, source + "/")) {
+            keep(unlessEnded(BackupStore.RUNNING + running.path()), pages, range);
+            range.sizes().keySet().removeIf(key -> key.contains(running.run()));
             unfinished.removeIf(key -> key.contains(running.run()));
         }
-        objects.forEach(BackupStore.RESTORING + own, pin -> {
+        objects.forEach(own(BackupStore.RESTORING), pin -> {
             if (nowMs - pin.modifiedMs() > ABANDONED_RESTORE_MS) {
                 objects.delete(List.of(pin.key()));
             } else {
-                keepPinned(pin.key(), pages, unused.keySet());
+                keepPinned(pin.key(), pages, range);
             }
         });
         for (CutName cut : cuts().reversed()) {
-            keep(store.read(cut), pages, unused.keySet());
+            keep(store.read(cut), pages, range);
         }
-        pages.keys().forEach(unused::remove);
-
-        List<String> keys = List.copyOf(unused.keySet());
-        objects.delete(keys);
-        if (!unfinished.isEmpty()) {
-            objects.abortUploads(BackupStore.DATA + own, unfinished::contains);
-        }
-        long bytes = unused.values().stream().mapToLong(Long::longValue).sum();
-        return new Result(old.size(), cuts.size() - old.size(), keys.size(), bytes);
+        pages.keys().forEach(range.sizes()::remove);
     }
 
     /// An empty listing is no evidence that the records are unused.
@@ -96,19 +139,26 @@ public record BackupPruning(BackupStore store, String source) {
     }
 
     /// The older cuts may be the only ones that can be restored.
-    private void requireComplete(CutName newest, Map<String, Long> sizes) throws StoreException {
+    private void requireComplete(CutName newest, ListedRange range) throws StoreException {
         for (SavedChain chain : store.read(newest).getChainsList()) {
             String prefix = BackupStore.prefix(source, chain);
-            for (SavedRange piece : store.pieces(prefix, chain, chain.getStartOffset(), _ -> true)) {
-                String name = prefix + piece.getName();
-                if (sizes.getOrDefault(Pieces.recordsKey(name), -1L) != piece.getBytes()
-                        || !sizes.containsKey(Pieces.indexKey(name))) {
-                    throw new StoreException(
-                            Kind.CORRUPT,
-                            "Nothing was pruned: the piece '" + name + "' of the newest cut is missing or truncated."
-                                    + " Run 'moldau backup create --full' first.");
-                }
+            if (range.overlaps(prefix)) {
+                store.forEachPiece(
+                        prefix, chain, chain.getStartOffset(), _ -> true, piece -> requireListed(prefix, piece, range));
             }
+        }
+    }
+
+    private static void requireListed(String prefix, SavedRange piece, ListedRange range) throws StoreException {
+        String name = prefix + piece.getName();
+        String records = Pieces.recordsKey(name);
+        String index = Pieces.indexKey(name);
+        if ((range.covers(records) && range.sizes().getOrDefault(records, -1L) != piece.getBytes())
+                || (range.covers(index) && !range.sizes().containsKey(index))) {
+            throw new StoreException(
+                    Kind.CORRUPT,
+                    "Nothing was pruned: the piece '" + name + "' of the newest cut is missing or truncated."
+                            + " Run 'moldau backup create --full' first.");
         }
     }
 
@@ -125,9 +175,9 @@ public record BackupPruning(BackupStore store, String source) {
         }
     }
 
-    private void keepPinned(String pin, VisitedPages pages, Set<String> unused) throws StoreException {
+    private void keepPinned(String pin, VisitedPages pages, ListedRange range) throws StoreException {
         try {
-            keep(unlessEnded(pin), pages, unused);
+            keep(unlessEnded(pin), pages, range);
         } catch (StoreException e) {
             throw new StoreException(
                     e.kind(),
@@ -136,12 +186,13 @@ public record BackupPruning(BackupStore store, String source) {
         }
     }
 
-    private void keep(SavedCut cut, VisitedPages pages, Set<String> unused) throws StoreException {
+    private void keep(SavedCut cut, VisitedPages pages, ListedRange range) throws StoreException {
         for (SavedChain chain : cut.getChainsList()) {
             String prefix = BackupStore.prefix(source, chain);
             long start = chain.getStartOffset();
-            for (SavedRange piece : store.pieces(prefix, chain, start, key -> pages.visit(key, start))) {
-                Pieces.keys(prefix + piece.getName()).forEach(unused::remove);
+            if (range.overlaps(prefix)) {
+                store.forEachPiece(prefix, chain, start, key -> pages.visit(key, start),
+                        piece -> Pieces.keys(prefix + piece.getName()).forEach(range.sizes()::remove));
             }
         }
     }

@@ -168,14 +168,27 @@ public record BackupStore(ObjectStore objects) {
     public List<SavedRange> pieces(String prefix, SavedChain chain, long offset, Predicate<String> pages)
             throws StoreException {
         var pieces = new ArrayList<SavedRange>();
+        forEachPiece(prefix, chain, offset, pages, pieces::add);
+        return pieces.reversed();
+    }
+
+    interface PieceVisitor {
+        void accept(SavedRange piece) throws StoreException;
+    }
+
+    /// Visits the [#pieces] newest first, with one page in memory at a time.
+    void forEachPiece(String prefix, SavedChain chain, long offset, Predicate<String> pages, PieceVisitor visitor)
+            throws StoreException {
         SavedPage page = chain.getNewest();
         while (true) {
-            page.getPiecesList().reversed().stream()
-                    .filter(it -> it.getEndOffset() > offset)
-                    .forEach(pieces::add);
+            for (SavedRange piece : page.getPiecesList().reversed()) {
+                if (piece.getEndOffset() > offset) {
+                    visitor.accept(piece);
+                }
+            }
             String key = prefix + page.getOlder().getName();
             if (!page.hasOlder() || page.getOlder().getEndOffset() <= offset || !pages.test(key)) {
-                return pieces.reversed();
+                return;
             }
             page = parse(PAGE, key, SavedPage.parser());
         }

@@ -20,6 +20,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class BackupPruningTest {
     private static final String SOURCE = "source";
@@ -169,6 +171,102 @@ class BackupPruningTest {
                 .hasMessageContainingAll("lost.page", "delete '" + BackupStore.RESTORING + old.path() + "-new'");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 7})
+    void objectsArePrunedInRangesOfAnySize(int maxObjects) throws Exception {
+        CutName pinned = wideCut(1);
+        new CutPin(store, pinned, "new").write(store.read(pinned), MoldauVersion.LATEST);
+        wideCut(3);
+        wideCut(4);
+        store.write(BackupStore.RUNNING, new CutName(SOURCE, 5, RUNNING), SavedCut.getDefaultInstance());
+        objects.put(PREFIX + "5-" + RUNNING, new byte[1]);
+        var needed = new ArrayList<>(objects.keys());
+        needed.remove(BackupStore.CUTS + pinned.path());
+        wideCut(2);
+        BackupStore bounded =
+                intercepted("delete", keys -> assertThat((List<?>) keys).hasSizeLessThanOrEqualTo(maxObjects));
+
+        assertThat(new BackupPruning(bounded, SOURCE, maxObjects).prune(3, 9).objects())
+                .isEqualTo(9);
+        assertThat(objects.keys()).isEqualTo(needed);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 7})
+    void nothingIsDeletedIfAnyRangeLacksAnObjectOfTheNewestCut(int maxObjects) throws Exception {
+        wideCut(2);
+        List<ObjectStore.Entry> needed = objects.list(BackupStore.DATA, "", 100);
+        wideCut(1);
+        for (ObjectStore.Entry lost : needed) {
+            wideCut(2);
+            objects.delete(List.of(lost.key()));
+            List<String> before = objects.keys();
+
+            assertThatThrownBy(() -> new BackupPruning(store, SOURCE, maxObjects).prune(9, 9))
+                    .isInstanceOf(StoreException.class);
+            assertThat(objects.keys()).isEqualTo(before);
+        }
+    }
+
+    @Test
+    void aBackupBetweenTwoRangesKeepsItsObjects() throws Exception {
+        wideCut(1);
+        BackupStore racing = intercepted("delete", _ -> wideCut(2));
+
+        assertThat(new BackupPruning(racing, SOURCE, 2).prune(9, 9).objects()).isZero();
+    }
+
+    @Test
+    void aVerificationReadsSharedPiecesOnceAndRemembersOnlyThePreviousCut() throws Exception {
+        SavedPage full = page(0).toBuilder().mergeFrom(page(1)).build();
+        store.writePage(PREFIX + "2.page", full);
+        SavedPage next = page(2).toBuilder()
+                .setOlder(SavedRange.newBuilder().setName("2.page").setEndOffset(2))
+                .build();
+        var reads = new ArrayList<String>();
+        var verification = new BackupVerification(watched(reads::add), _ -> {});
+
+        for (CutName cut : List.of(cut(1, 0, page(0)), cut(2, 0, next), cut(3, 0, next), cut(4, 2, next))) {
+            verification.verify(cut);
+        }
+        assertThat(reads)
+                .doesNotHaveDuplicates()
+                .filteredOn(key -> key.endsWith(".index"))
+                .hasSize(3);
+
+        reads.clear();
+        verification.verify(cut(5, 0, next));
+        assertThat(reads).filteredOn(key -> key.endsWith(".index")).hasSize(3);
+    }
+
+    @Test
+    void aVerificationCountsMoreProblemsThanItNames() throws Exception {
+        var lost = SavedPage.newBuilder();
+        for (int i = 0; i <= BackupVerification.MAX_NAMED_PROBLEMS; i++) {
+            lost.addPiecesBuilder().setName("lost" + i).setEndOffset(i + 1L);
+        }
+        var verification = new BackupVerification(store, _ -> {});
+
+        verification.verify(cut(1, 0, lost.build()));
+
+        assertThat(verification.problems().size()).isEqualTo(BackupVerification.MAX_NAMED_PROBLEMS);
+        assertThat(verification.problemCount()).isEqualTo(lost.getPiecesCount());
+    }
+
+    /// A cut that shares nothing, with a page and its piece in each of three partitions.
+    private CutName wideCut(long timeMs) throws StoreException {
+        var cut = SavedCut.newBuilder();
+        for (int partition : List.of(0, 1, 10)) {
+            var chain = cut.addChainsBuilder().setPartition(partition);
+            String prefix = BackupStore.prefix(SOURCE, chain.build());
+            store.writePage(prefix + timeMs + ".page", page(prefix, timeMs));
+            chain.getNewestBuilder().getOlderBuilder().setName(timeMs + ".page").setEndOffset(timeMs + 1);
+        }
+        var name = new CutName(SOURCE, timeMs, ENDED);
+        store.write(BackupStore.CUTS, name, cut.build());
+        return name;
+    }
+
     private CutPin pinOfAnOldCut() throws StoreException {
         CutName old = cut(1, 0, page(0));
         cut(2, 1, page(1));
@@ -177,14 +275,18 @@ class BackupPruningTest {
         return pin;
     }
 
-    private interface Watcher {
-        void beforeRead(String key) throws StoreException;
+    private interface Watcher<T> {
+        void before(T firstArgument) throws StoreException;
     }
 
-    private BackupStore watched(Watcher watcher) {
+    private BackupStore watched(Watcher<String> reads) {
+        return intercepted("get", key -> reads.before((String) key));
+    }
+
+    private BackupStore intercepted(String operation, Watcher<Object> watcher) {
         InvocationHandler handler = (proxy, method, arguments) -> {
-            if (method.getName().equals("get")) {
-                watcher.beforeRead((String) arguments[0]);
+            if (method.getName().equals(operation)) {
+                watcher.before(arguments[0]);
             }
             try {
                 return method.invoke(objects, arguments);
@@ -198,8 +300,12 @@ class BackupPruningTest {
 
     /// A page with one new piece, of that offset.
     private SavedPage page(long offset) throws StoreException {
+        return page(PREFIX, offset);
+    }
+
+    private SavedPage page(String prefix, long offset) throws StoreException {
         String name = offset + "-" + ENDED;
-        for (String key : Pieces.keys(PREFIX + name)) {
+        for (String key : Pieces.keys(prefix + name)) {
             objects.put(key, new byte[1]);
         }
         return SavedPage.newBuilder()

@@ -213,11 +213,11 @@ abstract class BackupStoreCommand implements Callable<Integer> {
                 lines.add("Verified " + Words.count(cuts.size(), "cut") + " with " + Words.bytes(verification.bytes())
                         + " of records.");
             }
-            verification.gaps().forEach(gaps -> lines.add(gaps.describe()));
+            lines.addAll(verification.gaps());
             context.print(json, value, String.join("\n", lines));
             if (!problems.isEmpty()) {
                 throw new ToolException(
-                        "The backup has " + Words.count(problems.size(), "corrupt or missing object") + ".",
+                        "The backup has " + Words.count(verification.problemCount(), "corrupt or missing object") + ".",
                         "Replace them from a copy of the store, or run 'moldau backup create --full'. If the cluster is gone, restore an older cut, or leave the topics out with --exclude.");
             }
         }
