@@ -7,6 +7,7 @@ import io.moldau.log.store.StoreException.Kind;
 import io.moldau.metadata.message.SavedChain;
 import io.moldau.metadata.message.SavedCut;
 import io.moldau.metadata.message.SavedRange;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -31,10 +32,40 @@ public record BackupPruning(BackupStore store, String source, int maxObjects) {
     /// A pin is written once, so this is the longest restore that it protects.
     private static final long ABANDONED_RESTORE_MS = TimeUnit.DAYS.toMillis(7);
 
-    public record Result(int cuts, int keptCuts, int objects, long bytes) {}
+    public record Result(int cuts, int keptCuts, int objects, long bytes) {
+        Result plus(Result other) {
+            return new Result(
+                    cuts + other.cuts, keptCuts + other.keptCuts, objects + other.objects, bytes + other.bytes);
+        }
+    }
 
     public BackupPruning(BackupStore store, String source) {
         this(store, source, MAX_OBJECTS);
+    }
+
+    /// Prunes each of [BackupStore#relatedSources] by itself.
+    ///
+    /// @throws StoreException only after the last one, so that a drill's broken backup does not stop the others
+    public static Result pruneRelated(BackupStore store, String source, long sinceMs, long nowMs)
+            throws StoreException {
+        List<String> sources = store.relatedSources(source);
+        var total = new Result(0, 0, 0, 0);
+        var failures = new ArrayList<StoreException>();
+        var messages = new StringBuilder();
+        for (String each : sources) {
+            try {
+                total = total.plus(new BackupPruning(store, each).prune(sinceMs, nowMs));
+            } catch (StoreException e) {
+                failures.add(e);
+                messages.append(" Source ").append(each).append(": ").append(e.getMessage());
+            }
+        }
+        if (failures.isEmpty()) {
+            return total;
+        }
+        StoreException first = failures.getFirst();
+        String pruned = "Pruned " + (sources.size() - failures.size()) + " of " + sources.size() + " sources.";
+        throw sources.size() == 1 ? first : new StoreException(first.kind(), pruned + messages, first);
     }
 
     /// Keeps what a restore to `sinceMs` or any later time needs, and so always the newest cut. An incomplete
@@ -191,7 +222,11 @@ public record BackupPruning(BackupStore store, String source, int maxObjects) {
             String prefix = BackupStore.prefix(source, chain);
             long start = chain.getStartOffset();
             if (range.overlaps(prefix)) {
-                store.forEachPiece(prefix, chain, start, key -> pages.visit(key, start),
+                store.forEachPiece(
+                        prefix,
+                        chain,
+                        start,
+                        key -> pages.visit(key, start),
                         piece -> Pieces.keys(prefix + piece.getName()).forEach(range.sizes()::remove));
             }
         }

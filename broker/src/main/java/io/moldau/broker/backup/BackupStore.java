@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// `cuts/` has one object for each restorable cut, written after all that it refers to. `running/` has the checkpoint
 /// of each running or interrupted backup. `data/` has pieces and pages, which are never overwritten. Each cluster
-/// writes
-/// these only below its own incarnation. `restoring/` has the [CutPin] of each running restore.
+/// writes these only below its own incarnation. `restoring/` has the [CutPin] of each running restore, and `lineage/`
+/// the [SourceLineage].
 public record BackupStore(ObjectStore objects) {
     public static final String CUTS = "cuts/";
     public static final String RUNNING = "running/";
@@ -72,26 +72,61 @@ public record BackupStore(ObjectStore objects) {
     ///
     /// @param source may be empty if the store has only one
     public CutName find(String source, long atMs) throws StoreException {
-        List<CutName> cuts = names(CUTS, source.isEmpty() ? "" : source + "/");
-        Map<String, String> sources = new TreeMap<>();
-        for (CutName cut : cuts) {
-            sources.computeIfAbsent(
-                    cut.source(), id -> id + " (newest cut " + Instant.ofEpochMilli(cut.timeMs()) + ")");
+        List<CutName> cuts = requireCuts(source);
+        if (sources(cuts).size() > 1) {
+            throw severalSources(cuts, SourceLineage.read(objects));
         }
-        if (sources.size() > 1) {
-            throw new StoreException(
-                    Kind.MISCONFIGURED,
-                    objects.location() + " has backups of several clusters. Choose with --source among "
-                            + String.join(", ", sources.values()) + ".");
-        }
-        String none = cuts.isEmpty()
-                ? " has no backup" + (source.isEmpty() ? "." : " of " + source + ".")
-                : " has no cut that old; the oldest is of "
-                        + Instant.ofEpochMilli(cuts.getLast().timeMs()) + ".";
         return cuts.stream()
                 .filter(cut -> cut.timeMs() <= atMs)
                 .findFirst()
-                .orElseThrow(() -> new StoreException(Kind.NOT_FOUND, objects.location() + none));
+                .orElseThrow(() -> new StoreException(
+                        Kind.NOT_FOUND,
+                        objects.location() + " has no cut that old; the oldest is of "
+                                + Instant.ofEpochMilli(cuts.getLast().timeMs()) + "."));
+    }
+
+    /// The named source alone, or else all sources.
+    ///
+    /// @param source may be empty if the store shows that all its sources are related
+    List<String> relatedSources(String source) throws StoreException {
+        List<CutName> cuts = requireCuts(source);
+        List<String> sources = sources(cuts);
+        if (sources.size() > 1) {
+            SourceLineage lineage = SourceLineage.read(objects);
+            if (!lineage.relatives(sources.getFirst()).containsAll(sources)) {
+                throw severalSources(cuts, lineage);
+            }
+        }
+        return sources;
+    }
+
+    private List<CutName> requireCuts(String source) throws StoreException {
+        List<CutName> cuts = names(CUTS, source.isEmpty() ? "" : source + "/");
+        if (cuts.isEmpty()) {
+            throw new StoreException(
+                    Kind.NOT_FOUND,
+                    objects.location() + " has no backup" + (source.isEmpty() ? "." : " of " + source + "."));
+        }
+        return cuts;
+    }
+
+    private static List<String> sources(List<CutName> cuts) {
+        return cuts.stream().map(CutName::source).distinct().toList();
+    }
+
+    private StoreException severalSources(List<CutName> cuts, SourceLineage lineage) {
+        Map<String, String> sources = new TreeMap<>();
+        for (CutName cut : cuts) {
+            sources.computeIfAbsent(cut.source(), id -> {
+                String ancestors = String.join(" and ", lineage.ancestors(id));
+                return id + " (newest cut " + Instant.ofEpochMilli(cut.timeMs())
+                        + (ancestors.isEmpty() ? "" : ", descends from " + ancestors) + ")";
+            });
+        }
+        return new StoreException(
+                Kind.MISCONFIGURED,
+                objects.location() + " has backups of several clusters. Choose with --source among "
+                        + String.join(", ", sources.values()) + ".");
     }
 
     public SavedCut read(CutName name) throws StoreException {

@@ -3,6 +3,7 @@ package io.moldau.broker.component.backup;
 import io.moldau.broker.backup.BackupStore;
 import io.moldau.broker.backup.CutGaps;
 import io.moldau.broker.backup.CutName;
+import io.moldau.broker.backup.SourceLineage;
 import io.moldau.broker.component.backup.CutAttempt.Key;
 import io.moldau.broker.component.backup.CutAttempt.Target;
 import io.moldau.common.ApiException;
@@ -157,6 +158,7 @@ public final class BackupRun {
         chains.clear();
         CutName cut = store.newest(BackupStore.CUTS, source());
         requireLastCut(cut);
+        writeLineage();
         newestCutMs = cut == null ? 0 : cut.timeMs();
         CutName running = store.newest(BackupStore.RUNNING, source());
         boolean resumes = running != null && (cut == null || running.timeMs() > cut.timeMs());
@@ -174,6 +176,24 @@ public final class BackupRun {
             throw Steps.passing("Another broker is writing a backup.");
         }
         begun = true;
+    }
+
+    /// Before the first cut, so that a prune never sees this source without it. A bucket policy that does not allow
+    /// the prefix must not prevent backups.
+    private void writeLineage() throws StoreException {
+        MetadataImage image = context.node().image();
+        try {
+            SourceLineage.of(
+                            source(),
+                            image.backups().restore(),
+                            image.history().recovery().predecessors())
+                    .write(context.store().objects());
+        } catch (StoreException e) {
+            if (e.kind() != StoreException.Kind.DENIED) {
+                throw e;
+            }
+            LOG.warn("Cannot store this cluster's lineage, so prune needs --source reason=\"{}\"", e.getMessage());
+        }
     }
 
     /// An unmounted directory looks like an empty store, and a backup into it would be lost with the broker's disk.

@@ -233,7 +233,7 @@ abstract class BackupStoreCommand implements Callable<Integer> {
     @Command(
             name = "prune",
             description =
-                    "Deletes old cuts, and the objects that neither a kept cut nor a running backup needs. The newest cut of each source always stays.",
+                    "Deletes old cuts, and the objects that neither a kept cut nor a running backup needs. The newest cut of each source always stays. Without --source it prunes a cluster and those restored or recovered from it, and refuses if the store has any other.",
             footer = {"", "Examples:", "  moldau backup prune --url file:/backups --keep-days 7"})
     static final class Prune extends BackupStoreCommand {
         @Option(
@@ -253,9 +253,7 @@ abstract class BackupStoreCommand implements Callable<Integer> {
                 throw new ToolException("--keep-days is negative.", "Give 0 to keep only the newest cut.");
             }
             long nowMs = context.time().milliseconds();
-            var pruned = new BackupPruning(
-                            store, store.find(source, Long.MAX_VALUE).source())
-                    .prune(nowMs - TimeUnit.DAYS.toMillis(days), nowMs);
+            var pruned = BackupPruning.pruneRelated(store, source, nowMs - TimeUnit.DAYS.toMillis(days), nowMs);
             Map<String, Object> value = new LinkedHashMap<>();
             value.put("deletedCuts", pruned.cuts());
             value.put("keptCuts", pruned.keptCuts());

@@ -204,6 +204,17 @@ class MishapsBackupIT {
 
     @Test
     @RunsIn(Part.BACKUP)
+    void pruningContinuesAfterARestoredClusterHasTakenABackup() throws Exception {
+        cluster("create").succeeded();
+        replaceNode();
+        cluster("restore").succeeded();
+        cluster("create").succeeded();
+
+        assertThat(offline("prune", "--keep-days", "0").succeeded()).contains("Deleted 1 cut", "kept 2 cuts");
+    }
+
+    @Test
+    @RunsIn(Part.BACKUP)
     void ofTwoClustersInOneStoreTheNamedOneIsRestored() throws Exception {
         Path cuts = store().resolve("cuts");
         String first = cuts.relativize(largest(cuts)).getName(0).toString();

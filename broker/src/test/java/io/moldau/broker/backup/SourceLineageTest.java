@@ -1,0 +1,81 @@
+package io.moldau.broker.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.moldau.common.Uuid;
+import io.moldau.log.store.SimulatedStore;
+import io.moldau.log.store.StoreException;
+import io.moldau.metadata.message.SavedCut;
+import io.moldau.metadata.record.RestoreRecord;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class SourceLineageTest {
+    private final SimulatedStore objects = new SimulatedStore("file:/backups", new Random(1), () -> 0, _ -> {});
+    private final BackupStore store = new BackupStore(objects);
+
+    @BeforeEach
+    void productionAndItsDrill() throws StoreException {
+        backUpTwice("production");
+        restore("drill", "production");
+        backUpTwice("drill");
+    }
+
+    @Test
+    void restoredAndRecoveredClustersArePrunedWithTheirOrigin() throws Exception {
+        var withoutCuts = new Uuid(1, 2);
+        restore(withoutCuts.toString(), "production");
+        SourceLineage.of("recovered", RestoreRecord.getDefaultInstance(), List.of(withoutCuts))
+                .write(objects);
+        backUpTwice("recovered");
+
+        assertThat(prune("")).isEqualTo(new BackupPruning.Result(3, 3, 0, 0));
+        assertThat(store.cuts()).containsExactly(cut("drill", 2), cut("production", 2), cut("recovered", 2));
+    }
+
+    @Test
+    void besideAnUnrelatedClusterOnlyANamedSourceIsPruned() throws Exception {
+        restore("other", "elsewhere");
+        backUpTwice("other");
+
+        assertThatThrownBy(() -> prune("")).hasMessageContaining("--source");
+        assertThat(store.cuts()).hasSize(6);
+
+        prune("production");
+        assertThat(store.cuts()).hasSize(5).doesNotContain(cut("production", 1));
+    }
+
+    @Test
+    void aCorruptDrillIsReportedAndProductionIsPruned() throws Exception {
+        objects.put(BackupStore.CUTS + cut("drill", 2).path(), new byte[20]);
+
+        assertThatThrownBy(() -> prune("")).hasMessageContainingAll("1 of 2 sources", "Source drill", "checksum");
+        assertThat(store.cuts()).containsExactly(cut("drill", 2), cut("drill", 1), cut("production", 2));
+    }
+
+    @Test
+    void aRestoreDoesNotChooseBetweenRelatedSources() {
+        assertThatThrownBy(() -> store.find("", 9)).hasMessageContainingAll("--source", "descends from production");
+    }
+
+    private BackupPruning.Result prune(String source) throws StoreException {
+        return BackupPruning.pruneRelated(store, source, 9, 9);
+    }
+
+    private void restore(String source, String from) throws StoreException {
+        var restore = RestoreRecord.newBuilder().setCut(cut(from, 1).path()).build();
+        SourceLineage.of(source, restore, List.of()).write(objects);
+    }
+
+    private void backUpTwice(String source) throws StoreException {
+        store.write(BackupStore.CUTS, cut(source, 1), SavedCut.getDefaultInstance());
+        store.write(BackupStore.CUTS, cut(source, 2), SavedCut.getDefaultInstance());
+    }
+
+    private static CutName cut(String source, long timeMs) {
+        return new CutName(source, timeMs, "00000000000000aa");
+    }
+}
