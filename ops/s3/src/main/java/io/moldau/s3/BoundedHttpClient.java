@@ -15,6 +15,9 @@ import software.amazon.awssdk.http.ExecutableHttpRequest;
 import software.amazon.awssdk.http.HttpExecuteRequest;
 import software.amazon.awssdk.http.HttpExecuteResponse;
 import software.amazon.awssdk.http.SdkHttpClient;
+import software.amazon.awssdk.http.SdkHttpMethod;
+import software.amazon.awssdk.http.SdkHttpRequest;
+import software.amazon.awssdk.http.urlconnection.ProxyConfiguration;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 
 /// Ends every HTTP exchange at its deadline, by closing the connection. Thread-safe.
@@ -25,6 +28,10 @@ final class BoundedHttpClient implements SdkHttpClient {
 
     private static final int MAX_CONNECT_MS = 5000;
 
+    /// S3 may need minutes for CompleteMultipartUpload, and sends blanks meanwhile. The socket's timeout still ends a
+    /// silent one.
+    private static final int COMPLETION_MS = 600_000;
+
     private final SdkHttpClient http;
     private final int timeoutMs;
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(
@@ -32,10 +39,11 @@ final class BoundedHttpClient implements SdkHttpClient {
     private final Set<Exchange> running = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
-    BoundedHttpClient(int timeoutMs) {
+    BoundedHttpClient(int timeoutMs, ProxyConfiguration proxy) {
         this(
                 timeoutMs,
                 UrlConnectionHttpClient.builder()
+                        .proxyConfiguration(proxy)
                         .connectionTimeout(Duration.ofMillis(Math.min(timeoutMs, MAX_CONNECT_MS)))
                         .socketTimeout(Duration.ofMillis(timeoutMs))
                         .build());
@@ -51,7 +59,13 @@ final class BoundedHttpClient implements SdkHttpClient {
 
     @Override
     public ExecutableHttpRequest prepareRequest(HttpExecuteRequest request) {
-        return new Exchange(http.prepareRequest(request));
+        int limitMs = completesUpload(request.httpRequest()) ? Math.max(timeoutMs, COMPLETION_MS) : timeoutMs;
+        return new Exchange(http.prepareRequest(request), limitMs);
+    }
+
+    private static boolean completesUpload(SdkHttpRequest request) {
+        return request.method() == SdkHttpMethod.POST
+                && request.rawQueryParameters().containsKey("uploadId");
     }
 
     @Override
@@ -64,19 +78,21 @@ final class BoundedHttpClient implements SdkHttpClient {
     private final class Exchange implements ExecutableHttpRequest {
 
         private final ExecutableHttpRequest request;
+        private final int limitMs;
         private volatile boolean aborted;
 
         /// Guarded by this.
         private boolean bodyClosed;
 
-        Exchange(ExecutableHttpRequest request) {
+        Exchange(ExecutableHttpRequest request, int limitMs) {
             this.request = request;
+            this.limitMs = limitMs;
         }
 
         @Override
         public HttpExecuteResponse call() throws IOException {
             running.add(this);
-            Future<?> deadline = timer.schedule(this::abort, timeoutMs, TimeUnit.MILLISECONDS);
+            Future<?> deadline = timer.schedule(this::abort, limitMs, TimeUnit.MILLISECONDS);
             boolean hasBody = false;
             try {
                 if (closed) {
@@ -104,7 +120,7 @@ final class BoundedHttpClient implements SdkHttpClient {
 
         private void checkDeadline() throws SocketTimeoutException {
             if (aborted && !closed) {
-                throw new SocketTimeoutException("no complete response within " + timeoutMs + " ms");
+                throw new SocketTimeoutException("no complete response within " + limitMs + " ms");
             }
         }
 

@@ -13,6 +13,7 @@ import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.http.SdkHttpClient;
+import software.amazon.awssdk.http.urlconnection.ProxyConfiguration;
 import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
@@ -44,11 +45,25 @@ final class S3Clients {
                                 ProfileFile.aggregator().build())
                         .retryStrategy(AwsRetryStrategy.standardRetryStrategy().toBuilder()
                                 .maxAttempts(ATTEMPTS)
+                                .retryOnException(S3Errors::isRequestTimeout)
                                 .build()));
         if (!settings.endpoint().isEmpty()) {
             builder.endpointOverride(URI.create(settings.endpoint()));
         }
         return builder.build();
+    }
+
+    /// The SDK reads the variables and properties of the scheme that it is given, whatever the endpoint's is. The proxy
+    /// for http also serves https if that has none, since it may be a network's only way out.
+    static ProxyConfiguration proxy(String endpoint) {
+        if (endpoint.isEmpty() || "https".equalsIgnoreCase(URI.create(endpoint).getScheme())) {
+            ProxyConfiguration https =
+                    ProxyConfiguration.builder().scheme("https").build();
+            if (https.host() != null) {
+                return https;
+            }
+        }
+        return ProxyConfiguration.builder().build();
     }
 
     private static AwsCredentialsProvider credentials(StoreSettings settings) throws StoreException {

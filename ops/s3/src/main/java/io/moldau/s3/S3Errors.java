@@ -15,6 +15,7 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
 record S3Errors(StoreSettings settings) {
 
     private static final int MAX_SERVER_TEXT = 300;
+    private static final int REQUEST_TIMEOUT = 408;
 
     private record Verdict(Kind kind, String remedy) {}
 
@@ -64,10 +65,25 @@ record S3Errors(StoreSettings settings) {
                 new Verdict(Kind.DENIED, "Check the credentials.");
             case "RequestTimeTooSkewed" -> new Verdict(Kind.DENIED, "Correct this machine's clock.");
             case "AccessDenied" -> judge(403);
-            case "SlowDown" -> judge(429);
-            case "RequestTimeout", "BadDigest", "IncompleteBody", "OperationAborted", "InternalError" -> judge(500);
-            default -> judge(status);
+            case "RequestTimeout",
+                    "BadDigest",
+                    "IncompleteBody",
+                    "OperationAborted",
+                    "InternalError",
+                    "PriorRequestNotComplete" -> judge(500);
+            default -> judge(isThrottling(code) ? 429 : status);
         };
+    }
+
+    /// By the SDK's own list of codes. S3 passes on those of KMS with status 400.
+    private static boolean isThrottling(String code) {
+        var details = AwsErrorDetails.builder().errorCode(code).build();
+        return AwsServiceException.builder().awsErrorDetails(details).build().isThrottlingException();
+    }
+
+    /// The SDK retries S3's own 400 RequestTimeout, but not the 408 of a proxy or another server.
+    static boolean isRequestTimeout(Throwable failure) {
+        return failure instanceof AwsServiceException response && response.statusCode() == REQUEST_TIMEOUT;
     }
 
     private static Verdict judge(int status) {
@@ -80,7 +96,7 @@ record S3Errors(StoreSettings settings) {
             return new Verdict(Kind.THROTTLED, "The server limits the request rate.");
         } else if (status == 416) {
             return judge(status, "InvalidRange");
-        } else if (status >= 300 && status < 500) {
+        } else if (status >= 300 && status < 500 && status != REQUEST_TIMEOUT) {
             return new Verdict(Kind.MISCONFIGURED, "Check the endpoint, the bucket, the region and path.style.");
         }
         return new Verdict(Kind.UNAVAILABLE, "Check the server.");

@@ -14,6 +14,8 @@ import software.amazon.awssdk.http.ExecutableHttpRequest;
 import software.amazon.awssdk.http.HttpExecuteRequest;
 import software.amazon.awssdk.http.HttpExecuteResponse;
 import software.amazon.awssdk.http.SdkHttpClient;
+import software.amazon.awssdk.http.SdkHttpMethod;
+import software.amazon.awssdk.http.SdkHttpRequest;
 import software.amazon.awssdk.http.SdkHttpResponse;
 
 class BoundedHttpClientTest {
@@ -55,7 +57,13 @@ class BoundedHttpClientTest {
     void theCallerClosesAResponseOnlyIfNothingElseHas(boolean aborted) throws IOException {
         var connection = new Connection();
         try (var http = new BoundedHttpClient(3_600_000, connection)) {
-            var request = http.prepareRequest(HttpExecuteRequest.builder().build());
+            var get = SdkHttpRequest.builder()
+                    .method(SdkHttpMethod.GET)
+                    .protocol("http")
+                    .host("127.0.0.1")
+                    .build();
+            var request = http.prepareRequest(
+                    HttpExecuteRequest.builder().request(get).build());
             var body = request.call().responseBody().orElseThrow();
             if (aborted) {
                 request.abort();

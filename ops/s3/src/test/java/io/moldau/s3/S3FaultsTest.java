@@ -94,6 +94,8 @@ class S3FaultsTest {
         "403, InvalidObjectState, MISCONFIGURED, 1",
         "500, InternalError, UNAVAILABLE, 3",
         "400, RequestTimeout, UNAVAILABLE, 3",
+        "408, Unknown, UNAVAILABLE, 3",
+        "400, ThrottlingException, THROTTLED, 3",
         "503, SlowDown, THROTTLED, 3"
     })
     void errorsAreClassifiedAndRetriedWithoutShowingCredentials(int status, String code, Kind kind, int attempts)
@@ -184,6 +186,28 @@ class S3FaultsTest {
         assertThat(kindOf(() -> store.put("k", new byte[S3Store.PART_BYTES + 1])))
                 .isEqualTo(Kind.UNAVAILABLE);
         assertThat(requests.getLast()).isEqualTo("DELETE /bucket/k?uploadId=u");
+    }
+
+    @Test
+    void aCompletionMayOutlastTheTimeoutWhileTheServerSendsBlanks() throws Exception {
+        serve(2_000, exchange -> {
+            if (!exchange.getRequestMethod().equals("POST")
+                    || exchange.getRequestURI().getQuery().equals("uploads")) {
+                respond(200, "<Result><UploadId>u</UploadId></Result>").handle(exchange);
+                return;
+            }
+            exchange.sendResponseHeaders(200, 0);
+            for (int blanks = 0; blanks < 25; blanks++) {
+                exchange.getResponseBody().write(' ');
+                exchange.getResponseBody().flush();
+                Await.pass(Duration.ofMillis(100));
+            }
+            exchange.getResponseBody().write("<CompleteMultipartUploadResult/>".getBytes(UTF_8));
+        });
+
+        store.put("k", new byte[S3Store.PART_BYTES + 1]);
+
+        assertThat(requests.getLast()).isEqualTo("POST /bucket/k?uploadId=u");
     }
 
     @Test

@@ -69,7 +69,8 @@ public final class SeaweedFs implements AutoCloseable {
                 .redirectOutput(directory.resolve("weed.log").toFile())
                 .start();
         boolean ready = false;
-        try (var http = new BoundedHttpClient(10_000);
+        try (var http = new BoundedHttpClient(
+                        10_000, S3Clients.proxy(settings("ready").endpoint()));
                 S3Client client = S3Clients.build(settings("ready"), http);
                 ObjectStore store = S3Store.open(settings("ready"))) {
             Await.until(
