@@ -38,6 +38,11 @@ public interface LogStorage {
         return open(path, Access.CREATE);
     }
 
+    /// Like [#createPrivate], but the file's group keeps the access that the umask gives it.
+    default LogFile createForGroup(Path path) throws IOException {
+        return createPrivate(path);
+    }
+
     /// Also false if the look-up fails.
     boolean exists(Path path);
 

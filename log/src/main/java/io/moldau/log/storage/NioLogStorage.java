@@ -62,9 +62,19 @@ public final class NioLogStorage implements LogStorage {
 
     @Override
     public LogFile createPrivate(Path path) throws IOException {
+        return create(path, "rw-------");
+    }
+
+    @Override
+    public LogFile createForGroup(Path path) throws IOException {
+        return create(path, "rw-rw----");
+    }
+
+    private LogFile create(Path path, String permissions) throws IOException {
         delete(path);
         if (path.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-            Files.createFile(path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            var mode = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
+            files.withDescriptor(path, () -> Files.createFile(path, mode));
         }
         return open(path, Access.CREATE);
     }

@@ -88,6 +88,11 @@ public final class WatchedStorage implements LogStorage {
     }
 
     @Override
+    public LogFile createForGroup(Path path) throws IOException {
+        return get(callsOf(path).quick, () -> new WatchedFile(storage.createForGroup(path), callsOf(path)));
+    }
+
+    @Override
     public LogFile createPrivate(Path path) throws IOException {
         return get(callsOf(path).quick, () -> new WatchedFile(storage.createPrivate(path), callsOf(path)));
     }

@@ -65,7 +65,8 @@ public final class DirectoryStore implements ObjectStore {
     private void write(Path upload, String key, ObjectContent content) throws IOException, StoreException {
         long size = content.size();
         ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(size, COPY_BYTES));
-        try (LogFile file = storage.open(upload, Access.CREATE)) {
+        // Objects hold records and secrets. Brokers and commands that run as different users share them by a group.
+        try (LogFile file = storage.createForGroup(upload)) {
             for (long position = 0; position < size; position += buffer.limit()) {
                 buffer.clear().limit((int) Math.min(size - position, COPY_BYTES));
                 try {

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.log.storage.NioLogStorage;
 import io.moldau.log.store.StoreException.Kind;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +20,19 @@ class DirectoryStoreTest extends StoreContract {
     @Override
     protected ObjectStore store() {
         return new DirectoryStore(new NioLogStorage(), directory.resolve("store"), new Random(1));
+    }
+
+    @Test
+    void onlyTheOwnerAndTheGroupHaveAccessToAnObject() throws Exception {
+        String usual = permissions(Files.createFile(directory.resolve("usual")));
+
+        store().put("cuts/cut", new byte[1]);
+
+        assertThat(permissions(directory.resolve("store/cuts/cut"))).isEqualTo(usual.substring(0, 6) + "---");
+    }
+
+    private static String permissions(Path file) throws IOException {
+        return PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
     }
 
     @Test
