@@ -45,7 +45,7 @@ public final class TierNames {
                 : null;
     }
 
-    private static Uuid id(String hex) {
+    static Uuid id(String hex) {
         return new Uuid(HexFormat.fromHexDigitsToLong(hex, 0, 16), HexFormat.fromHexDigitsToLong(hex, 16, 32));
     }
 
@@ -98,7 +98,7 @@ public final class TierNames {
         return HexFormat.of().toHexDigits(id.leastSignificantBits());
     }
 
-    private static String hex(Uuid id) {
+    static String hex(Uuid id) {
         return HexFormat.of().toHexDigits(id.mostSignificantBits()) + tag(id);
     }
 }

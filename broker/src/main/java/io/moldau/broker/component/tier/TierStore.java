@@ -4,7 +4,6 @@ import io.moldau.broker.component.NodeContext;
 import io.moldau.broker.replica.Partition;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
-import io.moldau.log.store.ObjectFormat;
 import io.moldau.log.store.ObjectStore;
 import io.moldau.log.store.StoreException;
 import io.moldau.metadata.controller.op.CommitTier;
@@ -26,7 +25,6 @@ import org.slf4j.LoggerFactory;
 public final class TierStore {
     private static final Logger LOG = LoggerFactory.getLogger(TierStore.class);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final ObjectFormat MARKER = new ObjectFormat("store marker", 0x4D54_534D, 1, 1024);
 
     final LongAdder uploadedBytes = new LongAdder();
     final LongAdder downloadedBytes = new LongAdder();
@@ -58,16 +56,16 @@ public final class TierStore {
     }
 
     /// Writes a marker and proposes its id. No broker writes the marker of a committed id, so only the store that was
-    /// there first has it.
+    /// there first has it, or one that an operator has chosen.
     CompletableFuture<?> found(Uuid id) throws StoreException {
-        MARKER.put(objects, TierNames.marker(id), new byte[0]);
+        new TierMarker(id).write(objects);
         return commit(CommitTierRequest.newBuilder()
                 .setStore(TierStoreRecord.newBuilder().setStoreId(MetadataRecords.id(id))));
     }
 
     /// Throws unless this broker reaches the store that the cluster uses.
     void checkMarker(Uuid storeId) throws StoreException {
-        MARKER.get(objects, TierNames.marker(storeId));
+        new TierMarker(storeId).check(objects);
     }
 
     void deleteBefore(Partition partition, int leaderEpoch, long offset) {

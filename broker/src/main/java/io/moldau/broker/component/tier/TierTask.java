@@ -142,8 +142,8 @@ public final class TierTask implements Task {
                             "",
                             "This broker cannot read the marker of the cluster's tiered storage in "
                                     + tiers.objects().location() + " (" + e.kind()
-                                    + "), so it uploads nothing and keeps its local segments."
-                                    + " Check that moldau.store.url names the same mounted, reachable store on all brokers.");
+                                    + "), so it uploads nothing and keeps its local segments. "
+                                    + TierMarker.remedy(image.tiers(), e.kind()));
             throw e;
         }
         node.hazards().clear(Hazard.TIER_STORE_UNUSABLE, "");

@@ -1,10 +1,12 @@
 package io.moldau.ops.cli;
 
 import io.moldau.broker.NodeServices;
+import io.moldau.broker.component.tier.TierMarker;
 import io.moldau.broker.config.ConfiguredStores;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.store.RealStores;
 import io.moldau.log.store.ObjectStore;
+import io.moldau.log.store.StoreException;
 import io.moldau.log.store.StoreProbe;
 import io.moldau.log.store.StoreProbe.Status;
 import io.moldau.log.store.StoreProbe.Step;
@@ -21,15 +23,102 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `moldau store`: the object stores of tiered storage and backups.
 @Command(
         name = "store",
-        description = "Checks the object stores of tiered storage and backups.",
+        description = "Checks the object stores of tiered storage and backups, and adopts a new one.",
         footer = {"", "Examples:", "  moldau store check server.properties"})
 final class StoreCommand {
+
+    /// The options that name a broker's stores.
+    static final class BrokerSettings {
+        @Parameters(paramLabel = "FILE", arity = "0..1", description = "A file of broker properties.")
+        private @Nullable Path file;
+
+        @Option(
+                names = {"-o", "--override"},
+                paramLabel = "KEY=VALUE",
+                description = "Overrides a key of the file; may be repeated.")
+        private Map<String, String> overrides = Map.of();
+
+        NodeConfig config(ToolContext context) {
+            var loaded = NodeSettings.load(
+                    Optional.ofNullable(file), overrides, context.machine().environment());
+            // The other settings may be incomplete on this machine.
+            var settings = new LinkedHashMap<>(loaded.settings());
+            settings.keySet().removeIf(key -> !key.startsWith("moldau.store.") && !key.startsWith("moldau.backup."));
+            NodeConfig.Inspection inspection = NodeConfig.inspect(settings);
+            var errors = new ArrayList<>(loaded.findings().errors());
+            errors.addAll(inspection.errors());
+            inspection.warnings().forEach(warning -> context.note("warning: " + warning));
+            NodeConfig config = inspection.usable();
+            if (config == null || !errors.isEmpty()) {
+                throw new ToolException(String.join(" ", errors), "Correct the settings.");
+            }
+            return config;
+        }
+    }
+
+    /// `moldau store adopt`.
+    @Command(
+            name = "adopt",
+            description = {
+                "Makes the store of moldau.store.url the cluster's tiered storage, by writing the cluster's marker.",
+                "",
+                "It copies no records. Run it only when 'moldau doctor' names it, and all brokers have the new URL."
+            },
+            footer = {
+                "",
+                "Examples:",
+                "  moldau store adopt --store-id 5f0c1b7e9a3d4c62b8e1f04a7d2c9e35 server.properties"
+            })
+    static final class Adopt implements Callable<Integer> {
+
+        private final ToolContext context;
+
+        @Mixin
+        private BrokerSettings broker = new BrokerSettings();
+
+        @Option(
+                names = "--store-id",
+                paramLabel = "ID",
+                required = true,
+                description = "The id that 'moldau doctor' names.")
+        private String storeId = "";
+
+        @Option(names = "--json", description = "Print JSON.")
+        private boolean json;
+
+        Adopt(ToolContext context) {
+            this.context = context;
+        }
+
+        @Override
+        public Integer call() {
+            TierMarker marker = TierMarker.parse(storeId);
+            if (marker == null) {
+                throw new ToolException(
+                        "'" + storeId + "' is not a store id.",
+                        "Give the 32 hexadecimal digits that 'moldau doctor' names.");
+            }
+            StoreSettings settings = ConfiguredStores.tier(broker.config(context))
+                    .orElseThrow(() -> new ToolException(
+                            "These settings name no tiered storage.",
+                            "Give a broker's file with moldau.store.url, or set it with -o."));
+            NodeServices real = NodeServices.real();
+            try (ObjectStore store = new RealStores(real.storage(), real.random()).open(settings)) {
+                marker.write(store);
+            } catch (StoreException e) {
+                throw new ToolException(String.valueOf(e.getMessage()), "Run 'moldau store check'.");
+            }
+            context.print(json, Map.of("url", settings.url()), "Wrote the marker to " + settings.url() + ".");
+            return ClusterCommand.DONE;
+        }
+    }
 
     /// `moldau store check`.
     @Command(
@@ -50,14 +139,8 @@ final class StoreCommand {
 
         private final ToolContext context;
 
-        @Parameters(paramLabel = "FILE", arity = "0..1", description = "A file of broker properties.")
-        private @Nullable Path file;
-
-        @Option(
-                names = {"-o", "--override"},
-                paramLabel = "KEY=VALUE",
-                description = "Overrides a key of the file; may be repeated.")
-        private Map<String, String> overrides = Map.of();
+        @Mixin
+        private BrokerSettings broker = new BrokerSettings();
 
         @Option(names = "--json", description = "Print JSON.")
         private boolean json;
@@ -70,7 +153,7 @@ final class StoreCommand {
 
         @Override
         public Integer call() {
-            NodeConfig config = config();
+            NodeConfig config = broker.config(context);
             var stores = new ArrayList<Checked>();
             ConfiguredStores.tier(config).ifPresent(settings -> stores.add(check("tier", settings)));
             ConfiguredStores.backup(config).ifPresent(settings -> stores.add(check("backup", settings)));
@@ -87,23 +170,6 @@ final class StoreCommand {
             value.put("stores", stores.stream().map(Check::toJson).toList());
             context.print(json, value, toText(stores) + (ok ? "All operations work." : "Not all operations work."));
             return ok ? ClusterCommand.DONE : Tool.REFUSED;
-        }
-
-        private NodeConfig config() {
-            var loaded = NodeSettings.load(
-                    Optional.ofNullable(file), overrides, context.machine().environment());
-            // The other settings may be incomplete on this machine.
-            var settings = new LinkedHashMap<>(loaded.settings());
-            settings.keySet().removeIf(key -> !key.startsWith("moldau.store.") && !key.startsWith("moldau.backup."));
-            NodeConfig.Inspection inspection = NodeConfig.inspect(settings);
-            var errors = new ArrayList<>(loaded.findings().errors());
-            errors.addAll(inspection.errors());
-            inspection.warnings().forEach(warning -> context.note("warning: " + warning));
-            NodeConfig config = inspection.usable();
-            if (config == null || !errors.isEmpty()) {
-                throw new ToolException(String.join(" ", errors), "Correct the settings.");
-            }
-            return config;
         }
 
         private Checked check(String purpose, StoreSettings settings) {

@@ -93,6 +93,9 @@ class CommandJsonTest {
         run("quorum recover", "--data " + data + " --confirm");
         run("explain error", "NOT_ENOUGH_REPLICAS");
         run("check-config", "-o num.partitions=3");
+        String storeId = "0123456789abcdef".repeat(2);
+        run("store adopt", "--store-id " + storeId + " -o moldau.store.url=file:" + data.resolve("adopted"));
+        assertThat(data.resolve("adopted/" + storeId + "/marker")).exists();
         run("store check", "-o moldau.store.url=file:" + data.resolve("store"));
 
         ReleasedNames.check("command-json", fields);
