@@ -277,7 +277,8 @@ class MishapsBackupIT {
                 Duration.ofSeconds(60),
                 () -> cluster("status").succeeded().contains("is open"));
         assertThat(metric("bytes_total", "get")).isBetween(bytes, bytes + LARGE / 2.0);
-        assertThat(metric("operations_total", "put")).isZero();
+        // A restore writes only the pin of its cut.
+        assertThat(metric("operations_total", "put")).isEqualTo(1);
         assertThat(metric("errors_total", "unavailable")).isZero();
     }
 
