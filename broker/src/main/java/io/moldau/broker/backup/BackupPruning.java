@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Deletes old cuts of one source, and the objects that nothing needs then. It may run beside a backup or a restore.
@@ -46,7 +47,8 @@ public record BackupPruning(BackupStore store, String source, int maxObjects) {
     /// Prunes each of [BackupStore#relatedSources] by itself.
     ///
     /// @throws StoreException only after the last one, so that a drill's broken backup does not stop the others
-    public static Result pruneRelated(BackupStore store, String source, long sinceMs, long nowMs)
+    public static Result pruneRelated(
+            BackupStore store, String source, long retentionMs, long nowMs, Consumer<String> notes)
             throws StoreException {
         List<String> sources = store.relatedSources(source);
         var total = new Result(0, 0, 0, 0);
@@ -54,7 +56,9 @@ public record BackupPruning(BackupStore store, String source, int maxObjects) {
         var messages = new StringBuilder();
         for (String each : sources) {
             try {
-                total = total.plus(new BackupPruning(store, each).prune(sinceMs, nowMs));
+                var pruning = new BackupPruning(store, each);
+                long keptMs = pruning.retentionMs(retentionMs, sources.size() > 1, notes);
+                total = total.plus(pruning.prune(nowMs - keptMs, nowMs));
             } catch (StoreException e) {
                 failures.add(e);
                 messages.append(" Source ").append(each).append(": ").append(e.getMessage());
@@ -66,6 +70,25 @@ public record BackupPruning(BackupStore store, String source, int maxObjects) {
         StoreException first = failures.getFirst();
         String pruned = "Pruned " + (sources.size() - failures.size()) + " of " + sources.size() + " sources.";
         throw sources.size() == 1 ? first : new StoreException(first.kind(), pruned + messages, first);
+    }
+
+    /// Applies and updates the [SourceRetention].
+    private long retentionMs(long requestedMs, boolean severalSources, Consumer<String> notes) throws StoreException {
+        var retention = new SourceRetention(store.objects(), source);
+        long storedMs = severalSources ? retention.readMs() : 0;
+        if (storedMs > requestedMs) {
+            notes.accept("Source " + source + " keeps --keep-days " + TimeUnit.MILLISECONDS.toDays(storedMs)
+                    + " of an earlier prune. Name it with --source to keep less.");
+            return storedMs;
+        }
+        try {
+            retention.write(requestedMs);
+        } catch (StoreException e) {
+            // A prune has to work on a full store, and with the right to delete alone.
+            notes.accept("warning: cannot store the retention of source " + source
+                    + ", so the prune job of a related cluster could shorten it: " + e.getMessage());
+        }
+        return requestedMs;
     }
 
     /// Keeps what a restore to `sinceMs` or any later time needs, and so always the newest cut. An incomplete

@@ -8,6 +8,7 @@ import io.moldau.log.store.SimulatedStore;
 import io.moldau.log.store.StoreException;
 import io.moldau.metadata.message.SavedCut;
 import io.moldau.metadata.record.RestoreRecord;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 class SourceLineageTest {
     private final SimulatedStore objects = new SimulatedStore("file:/backups", new Random(1), () -> 0, _ -> {});
     private final BackupStore store = new BackupStore(objects);
+    private final List<String> notes = new ArrayList<>();
 
     @BeforeEach
     void productionAndItsDrill() throws StoreException {
@@ -49,6 +51,19 @@ class SourceLineageTest {
     }
 
     @Test
+    void aDrillsJobDoesNotShortenProductionsHistory() throws Exception {
+        BackupPruning.pruneRelated(store, "production", 8, 9, notes::add);
+
+        prune("");
+        assertThat(store.cuts()).contains(cut("production", 1)).doesNotContain(cut("drill", 1));
+        assertThat(notes).singleElement().asString().contains("production", "--source");
+
+        prune("production");
+        assertThat(store.cuts()).doesNotContain(cut("production", 1));
+        assertThat(new SourceRetention(objects, "production").readMs()).isZero();
+    }
+
+    @Test
     void aCorruptDrillIsReportedAndProductionIsPruned() throws Exception {
         objects.put(BackupStore.CUTS + cut("drill", 2).path(), new byte[20]);
 
@@ -62,7 +77,7 @@ class SourceLineageTest {
     }
 
     private BackupPruning.Result prune(String source) throws StoreException {
-        return BackupPruning.pruneRelated(store, source, 9, 9);
+        return BackupPruning.pruneRelated(store, source, 0, 9, notes::add);
     }
 
     private void restore(String source, String from) throws StoreException {

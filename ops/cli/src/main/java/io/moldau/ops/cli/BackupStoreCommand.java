@@ -253,7 +253,7 @@ abstract class BackupStoreCommand implements Callable<Integer> {
                 throw new ToolException("--keep-days is negative.", "Give 0 to keep only the newest cut.");
             }
             long nowMs = context.time().milliseconds();
-            var pruned = BackupPruning.pruneRelated(store, source, nowMs - TimeUnit.DAYS.toMillis(days), nowMs);
+            var pruned = BackupPruning.pruneRelated(store, source, TimeUnit.DAYS.toMillis(days), nowMs, context::note);
             Map<String, Object> value = new LinkedHashMap<>();
             value.put("deletedCuts", pruned.cuts());
             value.put("keptCuts", pruned.keptCuts());
