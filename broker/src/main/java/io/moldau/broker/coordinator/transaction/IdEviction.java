@@ -3,16 +3,18 @@ package io.moldau.broker.coordinator.transaction;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
-/// Chooses the transactional ids that expire early while memory is short. Pure.
+/// Chooses the transactional ids that expire early while memory is short. Pure; owned by its shard.
 ///
 /// A producer whose id has expired must be restarted, so age alone is a poor guide: it would take a quiet
-/// application's only id for a sink that uses a new one for each checkpoint. Ids that differ only in numbers form a
-/// family, and the largest families lose their oldest.
+/// application's ids for a sink that uses a new one for each checkpoint. Ids that differ only in numbers form a
+/// family, and new ids replace the oldest of their own.
 final class IdEviction {
 
     /// Above the 85 % of the alert, so that an operator is warned first.
@@ -24,56 +26,82 @@ final class IdEviction {
     /// A pass reads every id of its shard.
     static final long INTERVAL_MS = 10_000;
 
-    private static final int PERCENT_PER_PASS = 5;
+    /// A sink that is restored commits its last transactions again.
+    private static final int NEWEST_KEPT = 8;
 
-    private record Candidate(String id, int familyScale, long updateMs) {}
+    /// One transaction and one fencing after a restart.
+    private static final int MAX_SINGLE_USE_EPOCH = 2;
 
-    private IdEviction() {}
+    private static final int MAX_ARRIVALS = 1_000;
+    private static final int MIN_HEX_WORD = 4;
 
-    /// @param mayExpire whether the id has no open transaction and has been idle for long enough
-    static List<String> choose(List<Map.Entry<String, TransactionState>> ids, Predicate<String> mayExpire) {
-        if (ids.stream().map(Map.Entry::getKey).noneMatch(mayExpire)) {
-            return List.of();
+    /// The family of each new id since the last pass, by the id's hash, since clients repeat a refused one.
+    private Map<Integer, Long> arrivals = new HashMap<>();
+
+    private boolean refusedAny;
+
+    /// @return whether a pass has to be scheduled
+    boolean noteNewId(String id, boolean refused) {
+        boolean first = arrivals.isEmpty();
+        if (arrivals.size() < MAX_ARRIVALS) {
+            arrivals.put(id.hashCode(), family(id));
         }
-        var sizes = new HashMap<Long, Integer>();
-        int largest = 0;
-        for (var id : ids) {
-            largest = Math.max(largest, sizes.merge(family(id.getKey()), 1, Integer::sum));
-        }
-        // A flood whose own ids are too young must not push out those of small applications.
-        int protectedBelow = largest >= ids.size() / 10 ? largest / 4 : 0;
-        var candidates = new ArrayList<Candidate>();
-        for (var id : ids) {
-            int size = sizes.getOrDefault(family(id.getKey()), 0);
-            if (size >= protectedBelow && mayExpire.test(id.getKey())) {
-                candidates.add(new Candidate(
-                        id.getKey(), Integer.highestOneBit(size), id.getValue().updateMs()));
-            }
-        }
-        return candidates.stream()
-                .sorted(Comparator.comparingInt(Candidate::familyScale)
-                        .reversed()
-                        .thenComparingLong(Candidate::updateMs))
-                .limit(Math.ceilDiv(ids.size() * PERCENT_PER_PASS, 100))
-                .map(Candidate::id)
-                .toList();
+        refusedAny |= refused;
+        return first;
     }
 
-    /// A hash of the id's words, without those that contain a digit.
+    /// @param isIdle whether the id has no open transaction and has been idle for long enough
+    List<String> pass(List<Map.Entry<String, TransactionState>> ids, Predicate<String> isIdle) {
+        // Two for each new id, so that the share gets below the mark again.
+        var wanted = new HashMap<Long, Integer>();
+        arrivals.values().forEach(family -> wanted.merge(family, 2, Integer::sum));
+        boolean refused = refusedAny;
+        arrivals = new HashMap<>();
+        refusedAny = false;
+        if (ids.stream().map(Map.Entry::getKey).noneMatch(isIdle)) {
+            return List.of();
+        }
+        var families = new HashMap<Long, List<Map.Entry<String, TransactionState>>>();
+        ids.forEach(id -> families.computeIfAbsent(family(id.getKey()), _ -> new ArrayList<>(1)).add(id));
+
+        var chosen = new ArrayList<String>();
+        wanted.forEach((family, count) -> oldest(families.getOrDefault(family, List.of()), isIdle)
+                .filter(id -> id.getValue().producerEpoch() <= MAX_SINGLE_USE_EPOCH)
+                .limit(count)
+                .forEach(id -> chosen.add(id.getKey())));
+        if (refused && chosen.isEmpty()) {
+            // Only the largest: a flood whose own ids are too young must not push out those of other applications.
+            var largest = families.values().stream().max(Comparator.comparingInt(List::size)).orElseThrow();
+            oldest(largest, isIdle).limit(Math.ceilDiv(ids.size(), 100)).forEach(id -> chosen.add(id.getKey()));
+        }
+        return chosen;
+    }
+
+    private static Stream<Map.Entry<String, TransactionState>> oldest(List<Map.Entry<String, TransactionState>> family, Predicate<String> isIdle) {
+        return family.stream()
+                .sorted(Comparator.comparingLong(id -> id.getValue().updateMs()))
+                .limit(Math.max(0, family.size() - NEWEST_KEPT))
+                .filter(id -> isIdle.test(id.getKey()));
+    }
+
+    /// A hash of the id without the words that are decimal or hexadecimal numbers, and without digits at its end.
     private static long family(String id) {
         long hash = 0;
-        long beforeWord = 0;
-        boolean numbered = false;
-        for (int i = 0; i < id.length(); i++) {
-            char next = id.charAt(i);
-            if (Character.isLetterOrDigit(next)) {
-                numbered |= Character.isDigit(next);
-                hash = numbered ? beforeWord : 131 * hash + next;
-            } else {
-                hash = 131 * hash + next;
-                beforeWord = hash;
-                numbered = false;
+        for (int start = 0; start < id.length(); ) {
+            int end = start;
+            int textEnd = start;
+            boolean hex = true;
+            for (; end < id.length() && Character.isLetterOrDigit(id.charAt(end)); end++) {
+                hex &= HexFormat.isHexDigit(id.charAt(end));
+                textEnd = Character.isDigit(id.charAt(end)) ? textEnd : end + 1;
             }
+            if (textEnd > start && !(hex && end - start >= MIN_HEX_WORD)) {
+                for (int i = start; i < (end == id.length() ? textEnd : end); i++) {
+                    hash = 131 * hash + id.charAt(i);
+                }
+            }
+            hash *= 131;
+            start = end + 1;
         }
         return hash;
     }

@@ -120,8 +120,8 @@ public final class TransactionShard implements CoordinatorShard {
     /// the trash as it was then.
     private final Map<String, TrashImage> ending = new HashMap<>();
 
+    private final IdEviction eviction = new IdEviction();
     private boolean sweepScheduled;
-    private boolean evictionScheduled;
     private int coordinatorEpoch = -1;
 
     /// @param transactionVersion the finalized level of `transaction.version`
@@ -221,12 +221,12 @@ public final class TransactionShard implements CoordinatorShard {
                 error -> reply.complete(ProducerAnswer.failed(error)));
         if (state == null) {
             if (transactions.size() >= config.maxTransactionalIds() || !admits(Claim.NEW, id, Set.of())) {
-                return scheduleEviction()
+                return scheduleEviction(id, true)
                         .answer(reply, ProducerAnswer.failed(Errors.COORDINATOR_NOT_AVAILABLE))
                         .build();
             }
             return freshId == NO_ID
-                    ? scheduleEviction().answer(outlets.producerIds(), wanted).build()
+                    ? scheduleEviction(id, false).answer(outlets.producerIds(), wanted).build()
                     : initialize(id, TransactionState.first(freshId, timeoutMs, nowMs), null, reply);
         }
         if (expected != null && !mayBe(expected, state)) {
@@ -674,10 +674,9 @@ public final class TransactionShard implements CoordinatorShard {
     }
 
     /// Only new ids cause an eviction, so a stable set of them stays however close it is to the limit.
-    private CoordinatorResult.Builder scheduleEviction() {
+    private CoordinatorResult.Builder scheduleEviction(String newId, boolean refused) {
         var out = new CoordinatorResult.Builder();
-        if (!evictionScheduled && isNearlyFull()) {
-            evictionScheduled = true;
+        if (isNearlyFull() && eviction.noteNewId(newId, refused)) {
             out.schedule(new TransactionTimer.Eviction(), IdEviction.INTERVAL_MS);
         }
         return out;
@@ -689,13 +688,10 @@ public final class TransactionShard implements CoordinatorShard {
     }
 
     private CoordinatorResult evict(long nowMs) {
-        evictionScheduled = false;
         var out = new CoordinatorResult.Builder().splittable();
-        if (isNearlyFull()) {
-            var ids = IdEviction.choose(transactions.entries(), id -> isIdleSince(id, nowMs - IdEviction.MIN_IDLE_MS));
-            ids.forEach(id -> out.write(TransactionRecords.tombstone(id)));
-            memory.countEvictions(ids.size());
-        }
+        var ids = eviction.pass(transactions.entries(), id -> isIdleSince(id, nowMs - IdEviction.MIN_IDLE_MS));
+        ids.forEach(id -> out.write(TransactionRecords.tombstone(id)));
+        memory.countEvictions(ids.size());
         return out.build();
     }
 

@@ -2,6 +2,7 @@ package io.moldau.broker.coordinator.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.IntStream;
 import io.moldau.broker.coordinator.runtime.CoordinatorMemory;
 import io.moldau.common.Errors;
 import io.moldau.common.memory.Claim;
@@ -47,13 +48,31 @@ class IdEvictionTest {
     }
 
     @Test
-    void unrelatedIdsExpireByAge() {
-        IntFunction<String> word =
-                i -> "" + (char) ('a' + i % 26) + (char) ('a' + i / 26 % 26) + (char) ('a' + i / 676);
+    void aLargeQuietApplicationKeepsItsIdsBesideSeveralSmallSinks() {
+        var quiet = IntStream.range(0, 200).mapToObj(i -> "app-" + i).toList();
+        quiet.forEach(id -> init(shard, id));
+        init(shard, "b2b-0-0");
+        init(shard, "sink-v9-0");
 
-        churn(shard, word);
+        churn(shard, i -> i % 6 == 0 ? "s3sink-0-" + i : "sink-v" + i % 6 + "-" + i);
 
-        assertThat(shard.shard().ids()).contains(word.apply(1_800)).doesNotContain(word.apply(0));
+        assertThat(shard.shard().ids()).containsAll(quiet).contains("b2b-0-0", "sink-v9-0");
+    }
+
+    @Test
+    void anIdThatHasHadSeveralTransactionsIsNotReplaced() {
+        init(shard, "sink-00");
+        for (int i = 0; i < 3; i++) {
+            var state = shard.state("sink-00");
+            var producer = new TransactionShard.ProducerRequest("sink-00", state.producerId(), state.producerEpoch());
+            shard.add(producer, 2, TransactionHarness.A0);
+            shard.end(producer, true, 2);
+            shard.writeMarkers();
+        }
+
+        churn(shard, i -> "sink-" + i);
+
+        assertThat(shard.shard().ids()).contains("sink-00");
     }
 
     @Test
