@@ -422,8 +422,8 @@ public final class BackupRun {
         return Math.clamp(context.memory().limit() / 2, 16 << 10, 8 << 20);
     }
 
-    String newName(long offset, String mark) {
-        return offset + mark + "-" + names++ + "-" + checkpoint.run();
+    String newName(long offset) {
+        return offset + "-" + names++ + "-" + checkpoint.run();
     }
 
     /// An attempt ends at the first such topic, so it does not count against the limits.

@@ -18,22 +18,19 @@ import io.moldau.metadata.partition.EpochGenerations;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.wire.message.FetchRequestData;
 import io.moldau.wire.message.FetchResponseData;
-import io.moldau.wire.message.FetchResponseData.PartitionData;
 import io.moldau.wire.protocol.BufferRecords;
 import io.moldau.wire.record.RecordBatch;
 import io.moldau.wire.record.RecordBatches;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Extends one partition's chain to the end of a cut, by fetching from the leader of the cut. Owned by the steps of its
 /// run.
 ///
-/// The chain begins again if the log does not continue it, if it has erased keys ([ChainExpiry]), or if the log start
-/// passes the copy, which leaves a gap. Any other surprise fails the cut, and the next one decides.
+/// The chain begins again if the log does not continue it, or if the log start passes the copy, which leaves a gap.
+/// Any other surprise fails the cut, and the next one decides.
 final class PartitionCopy {
     private static final short FETCH_VERSION = 17;
     private static final int FETCH_BYTES = 1 << 20;
@@ -54,15 +51,13 @@ final class PartitionCopy {
     /// Whether the leader can show the chain's last batch. A topic that was compacted once may be tiered now.
     private boolean comparable;
     private final PendingPiece pending;
-    private final ChainExpiry continuedExpiry;
     private SavedChain.Builder chain;
     private long start;
     private long position;
     private int lastEpoch;
     private boolean continues;
     private boolean outOfRange;
-    private boolean erasuresChecked;
-    private long expiredBelow;
+    private boolean tombstonesDropped;
     private int emptyFetches;
     private int corruptFetches;
 
@@ -85,10 +80,7 @@ final class PartitionCopy {
                 || !node.resolver()
                         .logConfig(target.topic(), node.image().configs())
                         .compact();
-        // A topic that is no longer compacted may have its old offsets in an unreadable tier.
-        this.erasuresChecked = comparable;
         this.prefix = BackupStore.prefix(run.source(), cut.getTopicId(), cut.getPartition());
-        this.continuedExpiry = before == null ? ChainExpiry.UNKNOWN : ChainExpiry.of(before);
         this.chain = SavedChain.newBuilder();
         if (before == null
                 || before.getStartOffset() > cut.getStartOffset()
@@ -142,9 +134,6 @@ final class PartitionCopy {
             outOfRange = false;
             return attempt.logStart(target).thenAccept(this::skipTo).thenApply(_ -> true);
         }
-        if (continues && !erasuresChecked && ChainExpiry.isCheckDue(chain.getCompleteMs(), cutMs)) {
-            return fetch(Math.max(start, expiry().below()), -1, 0, 1, this::checkErasures);
-        }
         boolean done = position >= cut.getEndOffset() && chain.getLeaderEpoch() == cut.getLeaderEpoch();
         if (pending.size() > 0 && (done || pending.size() >= run.pieceBytes())) {
             upload();
@@ -154,36 +143,27 @@ final class PartitionCopy {
             return Steps.END;
         }
         boolean comparing = comparesLastBatch();
-        return fetch(
-                comparing ? position - 1 : position,
-                comparing || chain.getLeaderEpoch() == cut.getLeaderEpoch() ? -1 : lastEpoch,
-                comparing || position < cut.getEndOffset() ? 1 : 0,
-                comparing ? 1 : FETCH_BYTES,
-                this::take);
-    }
-
-    private CompletableFuture<Boolean> fetch(
-            long offset, int lastFetchedEpoch, int minBytes, int maxBytes, Consumer<PartitionData> receiver) {
         var request = new FetchRequestData()
                 // Empty batches hold leader epochs and producers' sequences, and a plain consumer does not get all.
                 .setReplicaState(new FetchRequestData.ReplicaState().setReplicaId(PartitionClient.DEBUGGING_REPLICA_ID))
                 .setMaxWaitMs(500)
-                .setMinBytes(minBytes)
+                .setMinBytes(comparing || position < cut.getEndOffset() ? 1 : 0)
                 .setMaxBytes(FETCH_BYTES)
                 .setTopics(List.of(new FetchRequestData.FetchTopic()
                         .setTopicId(MetadataRecords.uuid(cut.getTopicId()))
                         .setPartitions(List.of(new FetchRequestData.FetchPartition()
                                 .setPartition(cut.getPartition())
                                 .setCurrentLeaderEpoch(cut.getLeaderEpoch())
-                                .setLastFetchedEpoch(lastFetchedEpoch)
-                                .setFetchOffset(offset)
-                                .setPartitionMaxBytes(maxBytes)))));
+                                .setLastFetchedEpoch(
+                                        comparing || chain.getLeaderEpoch() == cut.getLeaderEpoch() ? -1 : lastEpoch)
+                                .setFetchOffset(comparing ? position - 1 : position)
+                                .setPartitionMaxBytes(comparing ? 1 : FETCH_BYTES)))));
         // A copy on the connection's thread, so that the frame is released even if the node is stopping.
         return context.links()
                 .send(target.leader(), FETCH_VERSION, request, BackupContext.TIMEOUT_MS)
                 .thenCompose(response -> {
                     try (response) {
-                        partitionOf(response.as(FetchResponseData.class)).ifPresent(receiver);
+                        take(response.as(FetchResponseData.class));
                         // A batch can become corrupt after the leader has verified it. The next fetch finds that.
                         return corruptFetches > 0 ? context.steps().pause(CORRUPT_RETRY_MS) : Steps.MORE;
                     }
@@ -225,36 +205,15 @@ final class PartitionCopy {
         beginAgain();
     }
 
-    private Optional<PartitionData> partitionOf(FetchResponseData response) {
+    private void take(FetchResponseData response) {
         // Over a client quota the leader returns no partition, and delays the next request.
         if (response.throttleTimeMs() > 0 && response.responses().isEmpty()) {
-            return Optional.empty();
+            return;
         }
-        return Optional.of(response.responses().stream()
+        var fetched = response.responses().stream()
                 .flatMap(topic -> topic.partitions().stream())
                 .findFirst()
-                .orElseThrow(() -> failed(Errors.forCode(response.errorCode()).toString())));
-    }
-
-    private ChainExpiry expiry() {
-        if (continues) {
-            return continuedExpiry;
-        }
-        return compacted ? ChainExpiry.ofNewChain(context.level(), expiredBelow) : ChainExpiry.UNKNOWN;
-    }
-
-    /// The chain has the tombstones of erased keys, but also their values, which a restore would make readable.
-    private void checkErasures(PartitionData fetched) {
-        Errors error = Errors.forCode(fetched.errorCode());
-        if (error == Errors.OFFSET_OUT_OF_RANGE || ExpiredTag.of(fetched) > 0) {
-            beginAgain();
-        } else if (error != Errors.NONE) {
-            throw failed(error.toString());
-        }
-        erasuresChecked = true;
-    }
-
-    private void take(PartitionData fetched) {
+                .orElseThrow(() -> failed(Errors.forCode(response.errorCode()).toString()));
         Errors error = Errors.forCode(fetched.errorCode());
         boolean unproven = chain.getLeaderEpoch() != cut.getLeaderEpoch();
         if (unproven
@@ -276,7 +235,7 @@ final class PartitionCopy {
             throw failed(error.toString());
         }
         long before = position;
-        expiredBelow = Math.max(expiredBelow, ExpiredTag.of(fetched));
+        tombstonesDropped |= ExpiredTag.of(fetched) > 0;
         // A fetch that had to wait may be empty without having compared the epochs.
         ByteBuffer records = fetched.records() instanceof BufferRecords it ? it.buffer() : ByteBuffer.allocate(0);
         boolean fetchedAny = records.hasRemaining();
@@ -329,7 +288,7 @@ final class PartitionCopy {
                 run.noteCompacted(target.topic());
                 throw failed("it has been compacted");
             }
-            if (continues && (!expiry().allowsRemovedOffsets(expiredBelow) || mayHaveLostTombstones())) {
+            if (continues && (tombstonesDropped || mayHaveLostTombstones())) {
                 beginAgain();
                 return false;
             }
@@ -349,7 +308,7 @@ final class PartitionCopy {
     }
 
     /// A tombstone or a marker that compaction has removed may belong to a record that the chain has. This
-    /// estimate is for a leader that has lost its record of them, and can only end a chain.
+    /// estimate is for leaders that do not report what they have dropped.
     private boolean mayHaveLostTombstones() {
         NodeContext node = context.node();
         long keptMs = node.resolver()
@@ -362,14 +321,14 @@ final class PartitionCopy {
         BackupStore store = context.store();
         if (chain.getNewest().getPiecesCount() >= PAGE_PIECES) {
             var page = SavedRange.newBuilder()
-                    .setName(run.newName(chain.getEndOffset(), "") + BackupStore.PAGE_SUFFIX)
+                    .setName(run.newName(chain.getEndOffset()) + BackupStore.PAGE_SUFFIX)
                     .setEndOffset(chain.getEndOffset());
             store.writePage(prefix + page.getName(), chain.getNewest());
             chain.setNewest(SavedPage.newBuilder().setOlder(page));
         }
         long base = chain.getEndOffset();
         var piece = SavedRange.newBuilder()
-                .setName(run.newName(base, expiry().mark()))
+                .setName(run.newName(base))
                 .setBaseOffset(base)
                 .setEndOffset(position)
                 .setBytes(pending.size());

@@ -3,13 +3,8 @@ package io.moldau.ops.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.NodeServices;
-import io.moldau.broker.backup.BackupStore;
-import io.moldau.broker.backup.CutName;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.common.FaultHandler;
-import io.moldau.log.storage.NioLogStorage;
-import io.moldau.log.store.DirectoryStore;
-import io.moldau.metadata.message.SavedCut;
 import io.moldau.ops.AdministeredNode;
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.node.Ran;
@@ -24,7 +19,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -157,51 +151,6 @@ class CompactionBackupIT {
             assertThat(logContains("restored", "t", "kept")).isTrue();
             assertThat(logContains("restored", "t", "purged")).isFalse();
         }
-    }
-
-    @Test
-    void anErasedValueLeavesTheBackupOnTheNextDayAndCostsOneCopy() throws Exception {
-        try (var _ = start("original");
-                var producer = producer()) {
-            Ran.command("topics", "create", "t", "-b", servers).succeeded();
-            configure("cleanup.policy=compact", "min.compaction.lag.ms=86400000");
-            producer.send(new ProducerRecord<>("t", "erased", "value")).get();
-            producer.send(new ProducerRecord<>("t", "erased", null)).get();
-            backup("create");
-            configure("min.compaction.lag.ms=0");
-            var keys = new AtomicLong();
-            Await.until("compaction removes the tombstone", Duration.ofSeconds(60), () -> {
-                // Distinct keys, so that compaction removes no offset after the chain's end.
-                producer.send(new ProducerRecord<>("t", "kept" + keys.incrementAndGet(), "value"))
-                        .get();
-                return !logContains("original", "t", "erased");
-            });
-            backUpADayLater();
-            assertThat(backUpADayLater().getCopiedBytes()).isZero();
-        }
-        try (var _ = start("restored")) {
-            backup("restore");
-            assertThat(logContains("restored", "t", "kept")).isTrue();
-            assertThat(logContains("restored", "t", "erased")).isFalse();
-        }
-    }
-
-    private void configure(String... settings) throws Exception {
-        for (String setting : settings) {
-            Ran.command("configs", "set", "topic", "t", setting, "-b", servers).succeeded();
-        }
-    }
-
-    private SavedCut backUpADayLater() throws Exception {
-        var store = new BackupStore(new DirectoryStore(new NioLogStorage(), folder.resolve("backups"), new Random(1)));
-        CutName newest = store.cuts().getFirst();
-        SavedCut.Builder aged = store.read(newest).toBuilder();
-        aged.getChainsBuilderList()
-                .forEach(chain -> chain.setCompleteMs(
-                        chain.getCompleteMs() - Duration.ofDays(1).toMillis()));
-        store.write(BackupStore.CUTS, newest, aged.build());
-        backup("create");
-        return store.read(store.cuts().getFirst());
     }
 
     private KafkaProducer<String, String> producer() {
