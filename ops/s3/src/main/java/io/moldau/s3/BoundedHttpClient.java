@@ -17,7 +17,6 @@ import software.amazon.awssdk.http.HttpExecuteResponse;
 import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.SdkHttpMethod;
 import software.amazon.awssdk.http.SdkHttpRequest;
-import software.amazon.awssdk.http.urlconnection.ProxyConfiguration;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 
 /// Ends every HTTP exchange at its deadline, by closing the connection. Thread-safe.
@@ -39,11 +38,10 @@ final class BoundedHttpClient implements SdkHttpClient {
     private final Set<Exchange> running = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
-    BoundedHttpClient(int timeoutMs, ProxyConfiguration proxy) {
+    BoundedHttpClient(int timeoutMs) {
         this(
                 timeoutMs,
                 UrlConnectionHttpClient.builder()
-                        .proxyConfiguration(proxy)
                         .connectionTimeout(Duration.ofMillis(Math.min(timeoutMs, MAX_CONNECT_MS)))
                         .socketTimeout(Duration.ofMillis(timeoutMs))
                         .build());

@@ -13,7 +13,6 @@ import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.http.SdkHttpClient;
-import software.amazon.awssdk.http.urlconnection.ProxyConfiguration;
 import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
@@ -51,19 +50,6 @@ final class S3Clients {
             builder.endpointOverride(URI.create(settings.endpoint()));
         }
         return builder.build();
-    }
-
-    /// The SDK reads the variables and properties of the scheme that it is given, whatever the endpoint's is. The proxy
-    /// for http also serves https if that has none, since it may be a network's only way out.
-    static ProxyConfiguration proxy(String endpoint) {
-        if (endpoint.isEmpty() || "https".equalsIgnoreCase(URI.create(endpoint).getScheme())) {
-            ProxyConfiguration https =
-                    ProxyConfiguration.builder().scheme("https").build();
-            if (https.host() != null) {
-                return https;
-            }
-        }
-        return ProxyConfiguration.builder().build();
     }
 
     private static AwsCredentialsProvider credentials(StoreSettings settings) throws StoreException {

@@ -45,7 +45,7 @@ public final class S3Store implements ObjectStore {
         this.bucket = url.bucket();
         this.root = url.prefix();
         this.errors = new S3Errors(settings);
-        this.http = new BoundedHttpClient(settings.timeoutMs(), S3Clients.proxy(settings.endpoint()));
+        this.http = new BoundedHttpClient(settings.timeoutMs());
         this.s3 = S3Clients.build(settings, http);
         this.uploads = new PartUploads(
                 settings.timeoutMs(),

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.testing.Await;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.http.AbortableInputStream;
@@ -76,6 +79,47 @@ class BoundedHttpClientTest {
             assertThat(connection.closers)
                     .filteredOn(Thread.currentThread()::equals)
                     .hasSize(aborted ? 0 : 1);
+        }
+    }
+
+    @Test
+    void theCompletionOfAnUploadMayOutlastTheTimeout() throws Exception {
+        var aborts = new AtomicInteger();
+        var slow = new ExecutableHttpRequest() {
+            @Override
+            public HttpExecuteResponse call() {
+                Await.pass(Duration.ofMillis(200));
+                return HttpExecuteResponse.builder()
+                        .response(SdkHttpResponse.builder().statusCode(200).build())
+                        .build();
+            }
+
+            @Override
+            public void abort() {
+                aborts.incrementAndGet();
+            }
+        };
+        var server = new SdkHttpClient() {
+            @Override
+            public ExecutableHttpRequest prepareRequest(HttpExecuteRequest request) {
+                return slow;
+            }
+
+            @Override
+            public void close() {}
+        };
+        var completion = SdkHttpRequest.builder()
+                .method(SdkHttpMethod.POST)
+                .protocol("http")
+                .host("127.0.0.1")
+                .putRawQueryParameter("uploadId", "u")
+                .build();
+
+        try (var http = new BoundedHttpClient(1, server)) {
+            http.prepareRequest(HttpExecuteRequest.builder().request(completion).build())
+                    .call();
+
+            assertThat(aborts).hasValue(0);
         }
     }
 }

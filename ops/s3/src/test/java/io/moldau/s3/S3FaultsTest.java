@@ -189,28 +189,6 @@ class S3FaultsTest {
     }
 
     @Test
-    void aCompletionMayOutlastTheTimeoutWhileTheServerSendsBlanks() throws Exception {
-        serve(2_000, exchange -> {
-            if (!exchange.getRequestMethod().equals("POST")
-                    || exchange.getRequestURI().getQuery().equals("uploads")) {
-                respond(200, "<Result><UploadId>u</UploadId></Result>").handle(exchange);
-                return;
-            }
-            exchange.sendResponseHeaders(200, 0);
-            for (int blanks = 0; blanks < 25; blanks++) {
-                exchange.getResponseBody().write(' ');
-                exchange.getResponseBody().flush();
-                Await.pass(Duration.ofMillis(100));
-            }
-            exchange.getResponseBody().write("<CompleteMultipartUploadResult/>".getBytes(UTF_8));
-        });
-
-        store.put("k", new byte[S3Store.PART_BYTES + 1]);
-
-        assertThat(requests.getLast()).isEqualTo("POST /bucket/k?uploadId=u");
-    }
-
-    @Test
     void partsThatFinishOutOfOrderAreCompletedInOrder() throws Exception {
         var completions = new CopyOnWriteArrayList<String>();
         var lastParts = new AtomicInteger();

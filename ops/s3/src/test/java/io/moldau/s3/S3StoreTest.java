@@ -59,8 +59,7 @@ class S3StoreTest extends StoreContract {
 
     @Test
     void onlyTheChosenUploadsAreAborted() throws StoreException {
-        try (var http = new BoundedHttpClient(
-                        30_000, S3Clients.proxy(server.settings(prefix).endpoint()));
+        try (var http = new BoundedHttpClient(30_000);
                 var client = S3Clients.build(server.settings(prefix), http)) {
             for (String key : List.of("t/old", "t/new", "u/old")) {
                 client.createMultipartUpload(

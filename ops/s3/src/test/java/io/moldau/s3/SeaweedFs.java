@@ -69,8 +69,7 @@ public final class SeaweedFs implements AutoCloseable {
                 .redirectOutput(directory.resolve("weed.log").toFile())
                 .start();
         boolean ready = false;
-        try (var http = new BoundedHttpClient(
-                        10_000, S3Clients.proxy(settings("ready").endpoint()));
+        try (var http = new BoundedHttpClient(10_000);
                 S3Client client = S3Clients.build(settings("ready"), http);
                 ObjectStore store = S3Store.open(settings("ready"))) {
             Await.until(
