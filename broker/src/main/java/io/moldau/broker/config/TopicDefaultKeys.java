@@ -20,7 +20,7 @@ public final class TopicDefaultKeys {
                     "default.replication.factor", ConfigType.anyInt())
             .defaultTo(1)
             .describedAs("Replication factor of topics created without one. With -1, one replica for each broker, up"
-                    + " to three; `moldau start` sets that if it has neither a file nor `listeners`.");
+                    + " to three. Outside the image, a start without a file or `listeners` sets that.");
 
     public static final ConfigKey<Integer> NUM_PARTITIONS = ConfigKey.of("num.partitions", ConfigType.intAtLeast(1))
             .defaultTo(1)

@@ -276,8 +276,10 @@ public final class CreateTopics {
         int count = topic.numPartitions() == -1 ? settings.defaultPartitions() : topic.numPartitions();
         int replicationFactor =
                 topic.replicationFactor() == -1 ? settings.defaultReplicationFactor() : topic.replicationFactor();
-        var brokers = Placement.usableBrokers(image.cluster());
-        if (replicationFactor == ControllerSettings.AUTOMATIC_REPLICATION_FACTOR) {
+        boolean automatic = replicationFactor == ControllerSettings.AUTOMATIC_REPLICATION_FACTOR;
+        // A topic that is created during a restart must not keep a replica too few.
+        var brokers = Placement.usableBrokers(image.cluster(), automatic);
+        if (automatic) {
             replicationFactor = Math.clamp(brokers.size(), 1, MAX_AUTOMATIC_REPLICAS);
         }
         var partitions = new TreeMap<Integer, PartitionRegistration>();

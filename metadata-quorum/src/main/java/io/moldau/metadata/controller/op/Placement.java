@@ -19,12 +19,19 @@ final class Placement {
 
     /// Who can be given replicas: everyone who is not about to leave and has a directory for them.
     static List<ReplicaPlacer.UsableBroker> usableBrokers(ClusterImage cluster) {
+        return usableBrokers(cluster, false);
+    }
+
+    /// @param withLeaving whether a broker in controlled shutdown counts as one that is already down
+    static List<ReplicaPlacer.UsableBroker> usableBrokers(ClusterImage cluster, boolean withLeaving) {
         var usable = new ArrayList<ReplicaPlacer.UsableBroker>();
         for (BrokerRegistration broker : cluster.brokers()) {
             // One that has stopped counts as any other that is down, or no topic could be made during a restart.
             boolean leaving = broker.inControlledShutdown() && !broker.fenced();
-            if (!leaving && broker.takesReplicas() && cluster.mode(broker.id()).takesReplicas()) {
-                usable.add(new ReplicaPlacer.UsableBroker(broker.id(), broker.rack(), broker.fenced()));
+            if ((withLeaving || !leaving)
+                    && broker.takesReplicas()
+                    && cluster.mode(broker.id()).takesReplicas()) {
+                usable.add(new ReplicaPlacer.UsableBroker(broker.id(), broker.rack(), broker.fenced() || leaving));
             }
         }
         return usable;

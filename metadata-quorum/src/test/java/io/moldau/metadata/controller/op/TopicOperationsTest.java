@@ -162,6 +162,20 @@ class TopicOperationsTest {
     }
 
     @Test
+    void theAutomaticFactorCountsABrokerThatIsStopping() {
+        var stopping = TestImages.broker(2, false).toRecord().toBuilder()
+                .setInControlledShutdown(true)
+                .build();
+        var image = TestImages.apply(TestImages.withBrokers(2), List.of(MetadataRecords.of(stopping)));
+        var result = create(ControllerSettings.DEFAULTS.withDefaultReplicationFactor(-1))
+                .plan(image, new CreateTopicsRequestData().setTopics(List.of(topic("t", 1, -1))));
+
+        var partition = TestImages.partition(TestImages.apply(image, result.records()), "t", 0);
+        assertThat(partition.replicas()).hasSize(3);
+        assertThat(partition.isr()).containsExactlyInAnyOrder(0, 1);
+    }
+
+    @Test
     void namesAreChecked() {
         assertError(topic("", 1, 1), Errors.INVALID_TOPIC_EXCEPTION, "cannot be empty");
         assertError(topic(".", 1, 1), Errors.INVALID_TOPIC_EXCEPTION, "'.' has an invalid name");
