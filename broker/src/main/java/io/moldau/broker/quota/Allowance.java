@@ -128,7 +128,7 @@ public final class Allowance {
     /// @return how much was used
     long useSpare(long most, long nowNanos) {
         double left = window.left(unitsPerSecond(), nowNanos);
-        long used = Math.clamp((long) Math.max(left / 2, left - perSample()), 0, most);
+        long used = Math.clamp((long) Math.max(left / 4, left - perSample()), 0, most);
         if (used > 0) {
             window.add(used, nowNanos);
             if (onlyCreditsSinceNanos == null) {
@@ -142,7 +142,7 @@ public final class Allowance {
         return TimeUnit.SECONDS.toMillis(sampleSeconds);
     }
 
-    double perSample() {
+    private double perSample() {
         return unitsPerSecond() * sampleSeconds;
     }
 

@@ -18,10 +18,6 @@ public final class FetchCredit {
         if (waitMs == 0) {
             return 0;
         }
-        if (amount <= quota.perSample()) {
-            bytes.addAndGet(credit);
-            return waitMs;
-        }
         bytes.addAndGet(credit + quota.useSpare(amount - credit, nowNanos));
         // Others would take what becomes free during a longer pause.
         return (int) Math.min(waitMs, quota.throttleMs(nowNanos) + quota.sampleMs() / 2);

@@ -17,12 +17,13 @@ class SharedAllowanceTest {
     void aBacklogGetsWhatAnotherConsumerLeaves(int batchBytes) {
         var quota = new Allowance(QuotaKey.CONSUMER_BYTE_RATE, "", "app", LIMIT, 11, 1);
         var credit = new FetchCredit();
+        var liveCredit = new FetchCredit();
         long live = 0;
         long backlog = 0;
         long resumeMs = 10_000;
         for (long ms = 0; ms < SECONDS * 1_000; ms += 100) {
             long now = TimeUnit.MILLISECONDS.toNanos(ms);
-            live += quota.tryUse(1_500, now) == 0 ? 1_500 : 0;
+            live += liveCredit.tryUse(quota, 1_500, now) == 0 ? 1_500 : 0;
             if (ms >= resumeMs) {
                 long bytes = Math.max(1, quota.fitting(now) / batchBytes) * batchBytes;
                 int waitMs = credit.tryUse(quota, bytes, now);
@@ -68,6 +69,7 @@ class SharedAllowanceTest {
             }
         }
 
+        assertThat(read[0] / SECONDS).isGreaterThan(LIMIT * 2 / 5);
         assertThat(read[1]).isGreaterThanOrEqualTo(2L * batchBytes);
         assertThat((read[0] + read[1]) / SECONDS).isLessThan(LIMIT * 11 / 10);
     }
