@@ -62,7 +62,8 @@ final class IdEviction {
             return List.of();
         }
         var families = new HashMap<Long, List<Map.Entry<String, TransactionState>>>();
-        ids.forEach(id -> families.computeIfAbsent(family(id.getKey()), _ -> new ArrayList<>(1)).add(id));
+        ids.forEach(id -> families.computeIfAbsent(family(id.getKey()), _ -> new ArrayList<>(1))
+                .add(id));
 
         var chosen = new ArrayList<String>();
         wanted.forEach((family, count) -> oldest(families.getOrDefault(family, List.of()), isIdle)
@@ -71,13 +72,16 @@ final class IdEviction {
                 .forEach(id -> chosen.add(id.getKey())));
         if (refused && chosen.isEmpty()) {
             // Only the largest: a flood whose own ids are too young must not push out those of other applications.
-            var largest = families.values().stream().max(Comparator.comparingInt(List::size)).orElseThrow();
+            var largest = families.values().stream()
+                    .max(Comparator.comparingInt(List::size))
+                    .orElseThrow();
             oldest(largest, isIdle).limit(Math.ceilDiv(ids.size(), 100)).forEach(id -> chosen.add(id.getKey()));
         }
         return chosen;
     }
 
-    private static Stream<Map.Entry<String, TransactionState>> oldest(List<Map.Entry<String, TransactionState>> family, Predicate<String> isIdle) {
+    private static Stream<Map.Entry<String, TransactionState>> oldest(
+            List<Map.Entry<String, TransactionState>> family, Predicate<String> isIdle) {
         return family.stream()
                 .sorted(Comparator.comparingLong(id -> id.getValue().updateMs()))
                 .limit(Math.max(0, family.size() - NEWEST_KEPT))

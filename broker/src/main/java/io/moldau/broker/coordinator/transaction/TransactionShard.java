@@ -226,7 +226,9 @@ public final class TransactionShard implements CoordinatorShard {
                         .build();
             }
             return freshId == NO_ID
-                    ? scheduleEviction(id, false).answer(outlets.producerIds(), wanted).build()
+                    ? scheduleEviction(id, false)
+                            .answer(outlets.producerIds(), wanted)
+                            .build()
                     : initialize(id, TransactionState.first(freshId, timeoutMs, nowMs), null, reply);
         }
         if (expected != null && !mayBe(expected, state)) {

@@ -2,7 +2,6 @@ package io.moldau.broker.coordinator.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.IntStream;
 import io.moldau.broker.coordinator.runtime.CoordinatorMemory;
 import io.moldau.common.Errors;
 import io.moldau.common.memory.Claim;
@@ -11,6 +10,7 @@ import io.moldau.common.memory.MemoryUse;
 import java.util.Random;
 import java.util.UUID;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class IdEvictionTest {
