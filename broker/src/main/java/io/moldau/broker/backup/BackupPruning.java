@@ -10,6 +10,7 @@ import io.moldau.metadata.message.SavedRange;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -44,7 +45,7 @@ public record BackupPruning(BackupStore store, String source, int maxObjects) {
         this(store, source, MAX_OBJECTS);
     }
 
-    /// Prunes each of [BackupStore#relatedSources] by itself.
+    /// Prunes each of [BackupStore#relatedSources] by itself, and of several only those with a [SourceRetention].
     ///
     /// @throws StoreException only after the last one, so that a drill's broken backup does not stop the others
     public static Result pruneRelated(
@@ -56,39 +57,30 @@ public record BackupPruning(BackupStore store, String source, int maxObjects) {
         var messages = new StringBuilder();
         for (String each : sources) {
             try {
-                var pruning = new BackupPruning(store, each);
-                long keptMs = pruning.retentionMs(retentionMs, sources.size() > 1, notes);
-                total = total.plus(pruning.prune(nowMs - keptMs, nowMs));
+                var retention = new SourceRetention(store.objects(), each);
+                OptionalLong keptMs =
+                        sources.size() == 1 ? OptionalLong.of(retentionMs) : retention.amongSeveral(retentionMs, notes);
+                if (keptMs.isPresent()) {
+                    retention.store(keptMs.getAsLong(), notes);
+                    total = total.plus(new BackupPruning(store, each).prune(nowMs - keptMs.getAsLong(), nowMs));
+                }
             } catch (StoreException e) {
                 failures.add(e);
                 messages.append(" Source ").append(each).append(": ").append(e.getMessage());
             }
         }
+        if (failures.isEmpty() && total.keptCuts() == 0) {
+            throw new StoreException(
+                    Kind.MISCONFIGURED,
+                    store.objects().location() + " has backups of several clusters. Choose with --source among "
+                            + String.join(", ", sources) + ".");
+        }
         if (failures.isEmpty()) {
             return total;
         }
         StoreException first = failures.getFirst();
-        String pruned = "Pruned " + (sources.size() - failures.size()) + " of " + sources.size() + " sources.";
+        String pruned = "The prune failed for " + failures.size() + " of " + sources.size() + " sources.";
         throw sources.size() == 1 ? first : new StoreException(first.kind(), pruned + messages, first);
-    }
-
-    /// Applies and updates the [SourceRetention].
-    private long retentionMs(long requestedMs, boolean severalSources, Consumer<String> notes) throws StoreException {
-        var retention = new SourceRetention(store.objects(), source);
-        long storedMs = severalSources ? retention.readMs() : 0;
-        if (storedMs > requestedMs) {
-            notes.accept("Source " + source + " keeps --keep-days " + TimeUnit.MILLISECONDS.toDays(storedMs)
-                    + " of an earlier prune. Name it with --source to keep less.");
-            return storedMs;
-        }
-        try {
-            retention.write(requestedMs);
-        } catch (StoreException e) {
-            // A prune has to work on a full store, and with the right to delete alone.
-            notes.accept("warning: cannot store the retention of source " + source
-                    + ", so the prune job of a related cluster could shorten it: " + e.getMessage());
-        }
-        return requestedMs;
     }
 
     /// Keeps what a restore to `sinceMs` or any later time needs, and so always the newest cut. An incomplete

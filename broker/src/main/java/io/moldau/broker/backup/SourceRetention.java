@@ -3,21 +3,46 @@ package io.moldau.broker.backup;
 import io.moldau.log.store.ObjectStore;
 import io.moldau.log.store.StoreException;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /// The longest retention that a prune has applied to a source since it was last pruned by itself. A prune of several
 /// sources may be the job of any of their clusters, so it must not shorten the history of another. Stored as the name
 /// of an empty object, `retention/SOURCE/MILLISECONDS`.
 record SourceRetention(ObjectStore objects, String source) {
 
-    /// 0 if none is stored.
-    long readMs() throws StoreException {
-        return keys().stream()
+    /// The retention for a prune that did not name this source; empty if it must leave the source alone.
+    OptionalLong amongSeveral(long requestedMs, Consumer<String> notes) throws StoreException {
+        OptionalLong storedMs = keys().stream()
                 .mapToLong(key -> Long.parseLong(key.substring(prefix().length())))
-                .max()
-                .orElse(0);
+                .max();
+        if (storedMs.isEmpty()) {
+            notes.accept("warning: source " + source
+                    + " is skipped, since its retention is unknown. Prune it once with --source.");
+            return storedMs;
+        }
+        if (storedMs.getAsLong() > requestedMs) {
+            notes.accept("Source " + source + " keeps --keep-days " + TimeUnit.MILLISECONDS.toDays(storedMs.getAsLong())
+                    + " of an earlier prune. Name it with --source to keep less.");
+            return storedMs;
+        }
+        return OptionalLong.of(requestedMs);
     }
 
-    void write(long retentionMs) throws StoreException {
+    /// Ignores 0, which erases data once and is no schedule.
+    void store(long retentionMs, Consumer<String> notes) {
+        try {
+            if (retentionMs > 0) {
+                write(retentionMs);
+            }
+        } catch (StoreException e) {
+            // A prune has to work on a full store, and with the right to delete alone.
+            notes.accept("warning: cannot store the retention of source " + source + ": " + e.getMessage());
+        }
+    }
+
+    private void write(long retentionMs) throws StoreException {
         String key = prefix() + retentionMs;
         List<String> stored = keys();
         if (!stored.contains(key)) {

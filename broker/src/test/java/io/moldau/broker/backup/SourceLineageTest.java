@@ -60,7 +60,20 @@ class SourceLineageTest {
 
         prune("production");
         assertThat(store.cuts()).doesNotContain(cut("production", 1));
-        assertThat(new SourceRetention(objects, "production").readMs()).isZero();
+        assertThat(new SourceRetention(objects, "production").amongSeveral(0, notes::add))
+                .hasValue(1);
+    }
+
+    @Test
+    void aSourceThatWasNeverPrunedByItselfKeepsAllItsCuts() throws Exception {
+        objects.delete(List.of("retention/production/1"));
+
+        prune("");
+        assertThat(store.cuts()).contains(cut("production", 1)).doesNotContain(cut("drill", 1));
+        assertThat(notes).singleElement().asString().contains("production is skipped");
+
+        objects.delete(List.of("retention/drill/1"));
+        assertThatThrownBy(() -> prune("")).hasMessageContaining("--source");
     }
 
     @Test
@@ -77,7 +90,7 @@ class SourceLineageTest {
     }
 
     private BackupPruning.Result prune(String source) throws StoreException {
-        return BackupPruning.pruneRelated(store, source, 0, 9, notes::add);
+        return BackupPruning.pruneRelated(store, source, 1, 9, notes::add);
     }
 
     private void restore(String source, String from) throws StoreException {
@@ -88,6 +101,7 @@ class SourceLineageTest {
     private void backUpTwice(String source) throws StoreException {
         store.write(BackupStore.CUTS, cut(source, 1), SavedCut.getDefaultInstance());
         store.write(BackupStore.CUTS, cut(source, 2), SavedCut.getDefaultInstance());
+        new SourceRetention(objects, source).store(1, notes::add);
     }
 
     private static CutName cut(String source, long timeMs) {

@@ -206,11 +206,12 @@ class MishapsBackupIT {
     @RunsIn(Part.BACKUP)
     void pruningContinuesAfterARestoredClusterHasTakenABackup() throws Exception {
         cluster("create").succeeded();
+        offline("prune", "--keep-days", "7").succeeded();
         replaceNode();
         cluster("restore").succeeded();
         cluster("create").succeeded();
 
-        assertThat(offline("prune", "--keep-days", "0").succeeded()).contains("Deleted 1 cut", "kept 2 cuts");
+        assertThat(offline("prune", "--keep-days", "0").succeeded()).contains("Deleted 0 cuts", "kept 2 cuts");
     }
 
     @Test
