@@ -46,6 +46,11 @@ final class QueueIntake {
 
     private long countedBytes;
     private boolean idle;
+
+    /// The last record read had expired. Such records leave the window at once, and each short scan reads a whole
+    /// batch.
+    private boolean expiring;
+
     private boolean closed;
 
     QueueIntake(
@@ -111,7 +116,8 @@ final class QueueIntake {
     /// Idle queues read ahead within a quarter of the node's share, and others within three quarters. The rest is for
     /// those whose members would otherwise get nothing.
     private int room(int most) {
-        long fits = Math.max(minUnfinished() - window.size(), fitWithin(memory.limit() / 4 * (idle ? 1 : 3)));
+        long fits =
+                Math.max(minUnfinished() - window.size(), fitWithin(memory.limit() / 4 * (idle && !expiring ? 1 : 3)));
         if (!idle && window.readyCount() == 0) {
             fits = Math.max(fits, Math.min(MIN_UNFINISHED, fitWithin(memory.limit())));
         }
@@ -133,11 +139,13 @@ final class QueueIntake {
             return false;
         }
         int before = window.size();
+        expiring = false;
         int most = idle ? before + room(MAX_UNFINISHED) : MAX_UNFINISHED;
         long end = scan.end();
         for (RecordFacts record : scan.records()) {
+            expiring = record.expiresMs() <= now.ms();
             // Due records that go first may have filled the window.
-            if (!hasItsTurn(record, now) || window.size() >= most) {
+            if (!hasItsTurn(record, now) || window.size() >= (expiring ? MAX_UNFINISHED : most)) {
                 end = record.offset();
                 break;
             }

@@ -382,6 +382,22 @@ class QueueRecordsTest {
     }
 
     @Test
+    void anIdleQueuePassesExpiredRecordsInLongScans() throws IOException {
+        windows.reserve(windows.limit() / 4);
+        for (int i = 0; i < 2_000; i++) {
+            append(0, -1, 0);
+        }
+        QueueRecords queue = load(DELAYS);
+        QueueIntake intake = queue.intake();
+        intake.setIdle(true);
+
+        queue.scanned(scan(0, intake.scanBudget(), false), now());
+
+        assertThat(intake.position()).isEqualTo(128);
+        assertThat(intake.scanBudget()).isGreaterThan(128);
+    }
+
+    @Test
     void aBackOffIsRestartedForMemoryOnlyOnceBetweenDeliveries() throws IOException {
         for (int i = 0; i < 100; i++) {
             append(0, -1, RecordFacts.NEVER);
