@@ -69,7 +69,7 @@ final class StoreCommand {
             description = {
                 "Makes the store of moldau.store.url the cluster's tiered storage, by writing the cluster's marker.",
                 "",
-                "It copies no records. Run it only when 'moldau doctor' names it, and all brokers have the new URL."
+                "It copies no records. Run it only when 'moldau doctor' names it or the old store is lost, and all brokers have the new URL."
             },
             footer = {
                 "",
