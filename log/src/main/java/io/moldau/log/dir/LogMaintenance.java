@@ -37,8 +37,10 @@ public final class LogMaintenance {
 
     /// Does what is due.
     public void runOnce(long nowMs) {
-        directories.forEach(directory -> directory.runOnce(nowMs));
+        // First, since it advances the clock by which producers expire.
         runWithoutDisks();
+        directories.forEach(directory -> directory.runOnce(nowMs));
+        metrics.expiringCopies(dirs.doomed().copies());
     }
 
     /// For each directory, the work that waits for its disk alone. Each takes the time in milliseconds.
