@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Chooses the transactional ids that expire early while memory is short. Pure; owned by its shard.
@@ -34,6 +35,7 @@ final class IdEviction {
 
     private static final int MAX_ARRIVALS = 1_000;
     private static final int MIN_HEX_WORD = 4;
+    private static final Pattern UUID = Pattern.compile("\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
     /// The family of each new id since the last pass, by the id's hash, since clients repeat a refused one.
     private Map<Integer, Long> arrivals = new HashMap<>();
@@ -65,17 +67,20 @@ final class IdEviction {
         ids.forEach(id -> families.computeIfAbsent(family(id.getKey()), _ -> new ArrayList<>(1))
                 .add(id));
 
+        // After a restart with a smaller heap, a shard can be far above its limit.
+        int afterRefusal = refused ? Math.ceilDiv(ids.size(), 100) : 0;
         var chosen = new ArrayList<String>();
         wanted.forEach((family, count) -> oldest(families.getOrDefault(family, List.of()), isIdle)
                 .filter(id -> id.getValue().producerEpoch() <= MAX_SINGLE_USE_EPOCH)
-                .limit(count)
+                .limit(Math.max(count, afterRefusal))
                 .forEach(id -> chosen.add(id.getKey())));
         if (refused && chosen.isEmpty()) {
-            // Only the largest: a flood whose own ids are too young must not push out those of other applications.
-            var largest = families.values().stream()
-                    .max(Comparator.comparingInt(List::size))
-                    .orElseThrow();
-            oldest(largest, isIdle).limit(Math.ceilDiv(ids.size(), 100)).forEach(id -> chosen.add(id.getKey()));
+            // A smaller family has not caused the shortage, and its producers may only be quiet.
+            families.values().stream()
+                    .filter(family -> family.size() > ids.size() / 2)
+                    .flatMap(family -> oldest(family, isIdle))
+                    .limit(afterRefusal)
+                    .forEach(id -> chosen.add(id.getKey()));
         }
         return chosen;
     }
@@ -88,8 +93,9 @@ final class IdEviction {
                 .filter(id -> isIdle.test(id.getKey()));
     }
 
-    /// A hash of the id without the words that are decimal or hexadecimal numbers, and without digits at its end.
-    private static long family(String id) {
+    /// A hash of the id without UUIDs, words that are decimal or hexadecimal numbers, and digits at its end.
+    private static long family(String transactionalId) {
+        String id = UUID.matcher(transactionalId).replaceAll("-");
         long hash = 0;
         for (int start = 0; start < id.length(); ) {
             int end = start;

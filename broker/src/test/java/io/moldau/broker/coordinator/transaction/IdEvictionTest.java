@@ -42,7 +42,7 @@ class IdEvictionTest {
         var random = new Random(1);
         init(shard, "billing-0");
 
-        churn(shard, _ -> "app-" + new UUID(random.nextLong(), random.nextLong()));
+        churn(shard, _ -> "tx" + new UUID(random.nextLong(), random.nextLong()));
 
         assertThat(shard.shard().ids()).contains("billing-0");
     }
@@ -73,6 +73,20 @@ class IdEvictionTest {
         churn(shard, i -> "sink-" + i);
 
         assertThat(shard.shard().ids()).contains("sink-00");
+    }
+
+    @Test
+    void idsWithoutAFamilyDoNotPushOutAQuietApplication() {
+        var quiet = IntStream.range(0, 100).mapToObj(i -> "app-" + i).toList();
+        quiet.forEach(id -> init(shard, id));
+
+        for (int i = 0; i < 600; i++) {
+            init(shard, "job" + i + "x");
+            shard.shell().advance(CHECKPOINT_MS);
+        }
+
+        assertThat(budget.share(MemoryUse.TRANSACTIONS).refusals()).isPositive();
+        assertThat(shard.shard().ids()).containsAll(quiet);
     }
 
     @Test
