@@ -47,8 +47,8 @@ final class QueueIntake {
     private long countedBytes;
     private boolean idle;
 
-    /// The last record read had expired. Such records leave the window at once, and each short scan reads a whole
-    /// batch.
+    /// The last record read had expired and needs no dead letter. Such records leave the window at once, and each
+    /// short scan would read a whole batch.
     private boolean expiring;
 
     private boolean closed;
@@ -140,12 +140,11 @@ final class QueueIntake {
         }
         int before = window.size();
         expiring = false;
-        int most = idle ? before + room(MAX_UNFINISHED) : MAX_UNFINISHED;
         long end = scan.end();
         for (RecordFacts record : scan.records()) {
-            expiring = record.expiresMs() <= now.ms();
+            expiring = record.expiresMs() <= now.ms() && !settings.deadLetterExpired();
             // Due records that go first may have filled the window.
-            if (!hasItsTurn(record, now) || window.size() >= (expiring ? MAX_UNFINISHED : most)) {
+            if (!hasItsTurn(record, now) || window.size() >= MAX_UNFINISHED || (idle && room(MAX_UNFINISHED) <= 0)) {
                 end = record.offset();
                 break;
             }

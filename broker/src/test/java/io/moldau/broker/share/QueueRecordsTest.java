@@ -384,7 +384,7 @@ class QueueRecordsTest {
     @Test
     void anIdleQueuePassesExpiredRecordsInLongScans() throws IOException {
         windows.reserve(windows.limit() / 4);
-        for (int i = 0; i < 2_000; i++) {
+        for (int i = 0; i < 3_000; i++) {
             append(0, -1, 0);
         }
         QueueRecords queue = load(DELAYS);
@@ -395,6 +395,12 @@ class QueueRecordsTest {
 
         assertThat(intake.position()).isEqualTo(128);
         assertThat(intake.scanBudget()).isGreaterThan(128);
+
+        // Other queues take the memory while the next scan runs.
+        var next = scan(128, 128 + intake.scanBudget(), false);
+        windows.reserve(windows.limit() / 2);
+        queue.scanned(next, now());
+        assertThat(intake.position()).isLessThanOrEqualTo(128 + 8);
     }
 
     @Test
