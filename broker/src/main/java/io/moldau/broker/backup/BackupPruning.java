@@ -58,11 +58,17 @@ public record BackupPruning(BackupStore store, String source, int maxObjects) {
         for (String each : sources) {
             try {
                 var retention = new SourceRetention(store.objects(), each);
-                OptionalLong keptMs =
-                        sources.size() == 1 ? OptionalLong.of(retentionMs) : retention.amongSeveral(retentionMs, notes);
+                OptionalLong keptMs = OptionalLong.of(retentionMs);
+                if (sources.size() == 1) {
+                    retention.store(retentionMs, notes);
+                } else {
+                    keptMs = retention.amongSeveral(retentionMs, notes);
+                }
+                var pruning = new BackupPruning(store, each);
                 if (keptMs.isPresent()) {
-                    retention.store(keptMs.getAsLong(), notes);
-                    total = total.plus(new BackupPruning(store, each).prune(nowMs - keptMs.getAsLong(), nowMs));
+                    total = total.plus(pruning.prune(nowMs - keptMs.getAsLong(), nowMs));
+                } else {
+                    pruning.requireNotGrowing(nowMs - retentionMs);
                 }
             } catch (StoreException e) {
                 failures.add(e);
@@ -81,6 +87,16 @@ public record BackupPruning(BackupStore store, String source, int maxObjects) {
         StoreException first = failures.getFirst();
         String pruned = "The prune failed for " + failures.size() + " of " + sources.size() + " sources.";
         throw sources.size() == 1 ? first : new StoreException(first.kind(), pruned + messages, first);
+    }
+
+    /// A job must not keep succeeding while it skips the cluster that replaced production.
+    private void requireNotGrowing(long sinceMs) throws StoreException {
+        List<CutName> cuts = cuts();
+        if (cuts.getFirst().timeMs() > sinceMs && cuts.getLast().timeMs() < sinceMs) {
+            throw new StoreException(
+                    Kind.MISCONFIGURED,
+                    "It has both recent and expired cuts, and is never pruned. Prune it once with --source.");
+        }
     }
 
     /// Keeps what a restore to `sinceMs` or any later time needs, and so always the newest cut. An incomplete

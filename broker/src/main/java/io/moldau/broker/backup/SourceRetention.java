@@ -7,9 +7,9 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// The longest retention that a prune has applied to a source since it was last pruned by itself. A prune of several
-/// sources may be the job of any of their clusters, so it must not shorten the history of another. Stored as the name
-/// of an empty object, `retention/SOURCE/MILLISECONDS`.
+/// The retention with which a source was last pruned by itself. A prune of several sources may be the job of any of
+/// their clusters, so it must not shorten the history of another. Stored as the name of an empty object,
+/// `retention/SOURCE/MILLISECONDS`.
 record SourceRetention(ObjectStore objects, String source) {
 
     /// The retention for a prune that did not name this source; empty if it must leave the source alone.

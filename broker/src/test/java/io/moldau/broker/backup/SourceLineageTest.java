@@ -77,6 +77,22 @@ class SourceLineageTest {
     }
 
     @Test
+    void aSkippedSourceThatKeepsGrowingFailsTheJob() throws Exception {
+        objects.delete(List.of("retention/drill/1"));
+        store.write(BackupStore.CUTS, cut("drill", 9), SavedCut.getDefaultInstance());
+
+        assertThatThrownBy(() -> prune("")).hasMessageContainingAll("Source drill", "--source");
+        assertThat(store.cuts()).contains(cut("drill", 1)).doesNotContain(cut("production", 1));
+    }
+
+    @Test
+    void aPruneOfSeveralSourcesStoresNoRetention() throws Exception {
+        BackupPruning.pruneRelated(store, "", 365, 9, notes::add);
+
+        assertThat(prune("").cuts()).isEqualTo(2);
+    }
+
+    @Test
     void aCorruptDrillIsReportedAndProductionIsPruned() throws Exception {
         objects.put(BackupStore.CUTS + cut("drill", 2).path(), new byte[20]);
 

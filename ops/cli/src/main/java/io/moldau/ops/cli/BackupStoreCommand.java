@@ -233,7 +233,7 @@ abstract class BackupStoreCommand implements Callable<Integer> {
     @Command(
             name = "prune",
             description =
-                    "Deletes old cuts, and the objects that neither a kept cut nor a running backup needs. The newest cut of each source always stays. If the store also has clusters that were restored or recovered from one, it prunes those that have been pruned before. Beside any other it needs --source.",
+                    "Deletes old cuts, and the objects that neither a kept cut nor a running backup needs. The newest cut of each source always stays. If the store also has clusters that were restored or recovered from one, it prunes those whose retention an earlier prune has stored. Beside any other it needs --source.",
             footer = {"", "Examples:", "  moldau backup prune --url file:/backups --keep-days 7"})
     static final class Prune extends BackupStoreCommand {
         @Option(
