@@ -72,6 +72,11 @@ final class LeaderChecker {
                             + " from " + seen.highWatermark + " to " + highWatermark,
                     null);
         }
+        if (seen.leads && !leads && highWatermark > seen.highWatermark) {
+            // A directory's writer can run a follower's fetch position and the change of role in one step.
+            cluster.log().note(node, "committed", id.topicPartition(), highWatermark, partition.logEndOffset());
+            commits.committed(node, id, seen.leaderEpoch, (int) highWatermark);
+        }
         if (leads) {
             if (highWatermark != seen.highWatermark) {
                 cluster.log().note(node, "committed", id.topicPartition(), highWatermark, partition.logEndOffset());
