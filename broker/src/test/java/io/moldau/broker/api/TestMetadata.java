@@ -129,6 +129,11 @@ public final class TestMetadata {
         return this;
     }
 
+    public TestMetadata add(List<MetadataRecord> records) {
+        pending.addAll(records);
+        return this;
+    }
+
     /// Makes what was written so far the newest image.
     public TestMetadata publish() {
         MetadataImage before = cache.image();

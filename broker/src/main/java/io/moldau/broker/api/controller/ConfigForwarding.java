@@ -25,10 +25,6 @@ final class ConfigForwarding {
     /// The requests carry no time-out of their own.
     private static final long TIMEOUT_MS = 30_000;
 
-    /// How long an answer may wait for this broker's metadata to show the change. A change that another one overtakes
-    /// never shows.
-    static final long VISIBLE_WAIT_MS = 1_000;
-
     private final Forwarder forwarder;
     private final MetadataCache cache;
     private final LocalBroker local;
@@ -141,7 +137,7 @@ final class ConfigForwarding {
                     Set<ConfigResource> changed = exchange.decided(answer);
                     cache.whenImage(
                             image -> exchange.validateOnly() || areVisible(image.configs(), parts, changed),
-                            Forwarder.deadline(context, VISIBLE_WAIT_MS),
+                            Forwarder.deadline(context, Forwarder.VISIBLE_WAIT_MS),
                             image -> LateAnswer.give(context, exchange::respond));
                 },
                 exchange::fail);

@@ -91,11 +91,11 @@ public final class AdminApis {
         this.hazards = node.hazards();
         this.localId = node.nodeId();
         this.cache = node.cache();
-        this.forwarder = new Forwarder(node.platform().controller());
         this.resolver = node.resolver();
         this.levels = levels;
         this.hasAuthorizer = node.config().hasAuthorizer();
         this.tokenSecret = node.config().find(SaslKeys.TOKEN_SECRET_KEY);
+        this.forwarder = new Forwarder(node.platform().controller(), cache, tokenSecret);
         this.defaultReplicas = node.config().get(TopicDefaultKeys.DEFAULT_REPLICATION_FACTOR);
         this.lookups = node.background();
     }
@@ -173,14 +173,8 @@ public final class AdminApis {
                         ApiKey.DESCRIBE_ACLS,
                         DescribeAclsRequestData.class,
                         new DescribeAclsHandler(cache::image, hasAuthorizer))
-                .on(
-                        ApiKey.CREATE_ACLS,
-                        CreateAclsRequestData.class,
-                        new CreateAclsHandler(forwarder, cache, hasAuthorizer))
-                .on(
-                        ApiKey.DELETE_ACLS,
-                        DeleteAclsRequestData.class,
-                        new DeleteAclsHandler(forwarder, cache, hasAuthorizer))
+                .on(ApiKey.CREATE_ACLS, CreateAclsRequestData.class, new CreateAclsHandler(forwarder, hasAuthorizer))
+                .on(ApiKey.DELETE_ACLS, DeleteAclsRequestData.class, new DeleteAclsHandler(forwarder, hasAuthorizer))
                 .on(
                         ApiKey.ALTER_CLIENT_QUOTAS,
                         AlterClientQuotasRequestData.class,

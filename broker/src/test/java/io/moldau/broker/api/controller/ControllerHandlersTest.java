@@ -51,7 +51,7 @@ class ControllerHandlersTest {
 
     private final TestMetadata metadata = TestMetadata.oneBroker();
     private final FakeController controller = new FakeController();
-    private final Forwarder forwarder = new Forwarder(controller);
+    private final Forwarder forwarder = new Forwarder(controller, metadata.cache(), null);
 
     /// Version 0 has a place for errors at partitions only.
     @ParameterizedTest
@@ -395,7 +395,8 @@ class ControllerHandlersTest {
         Call second = new Call(ApiKey.INCREMENTAL_ALTER_CONFIGS, 1).to(handler, overtaken);
         metadata.config(ConfigResource.topic("t"), "retention.ms", "3").publish();
         assertThat(second.isAnswered()).isFalse();
-        metadata.timer().advanceTo(Duration.ofSeconds(2).toNanos());
+        metadata.timer()
+                .advanceTo(Duration.ofMillis(Forwarder.VISIBLE_WAIT_MS + 1000).toNanos());
         assertThat(second.isAnswered()).isTrue();
     }
 
