@@ -398,8 +398,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has a work queue that is stalled at unreadable records"
-          description: "`moldau doctor` names the group, the offset and the cause."
+          summary: "{{ $labels.instance }} has a stalled work queue"
+          description: "`moldau doctor` names the group, the partition and the cause: unreadable records, or too many that fail."
           runbook_url: "ops/docs/operations.md#moldauqueuestalled"
       - alert: MoldauRetentionHeld
         expr: "moldau_hazards{kind=\"retention_held\"} > 0"

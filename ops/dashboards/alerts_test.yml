@@ -886,8 +886,8 @@ tests:
               kind: "queue_stalled"
               instance: "a:9644"
             exp_annotations:
-              summary: "a:9644 has a work queue that is stalled at unreadable records"
-              description: "`moldau doctor` names the group, the offset and the cause."
+              summary: "a:9644 has a stalled work queue"
+              description: "`moldau doctor` names the group, the partition and the cause: unreadable records, or too many that fail."
               runbook_url: "ops/docs/operations.md#moldauqueuestalled"
   - interval: 30s
     name: MoldauRetentionHeld

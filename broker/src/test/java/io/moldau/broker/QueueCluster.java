@@ -135,8 +135,19 @@ final class QueueCluster implements AutoCloseable {
     }
 
     KafkaShareConsumer<String, String> worker(String topic) {
-        Map<String, Object> settings =
-                Map.of("bootstrap.servers", nodes.bootstrapServers(), "group.id", topic, "fetch.max.wait.ms", 50);
+        return worker(topic, "implicit");
+    }
+
+    KafkaShareConsumer<String, String> worker(String topic, String acknowledgementMode) {
+        Map<String, Object> settings = Map.of(
+                "bootstrap.servers",
+                nodes.bootstrapServers(),
+                "group.id",
+                topic,
+                "fetch.max.wait.ms",
+                50,
+                "share.acknowledgement.mode",
+                acknowledgementMode);
         var worker = new KafkaShareConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
         worker.subscribe(List.of(topic));
         return worker;

@@ -16,10 +16,15 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -111,6 +116,42 @@ class QueueStartTest {
             }
 
             assertThat(hazards.all()).anyMatch(hazard -> hazard.text().contains("jobs -p 0 --before-offset 2 "));
+        }
+    }
+
+    @Test
+    void aFailingKeyThatFillsTheWindowRaisesAHazardWhoseRemedyWorks() throws Exception {
+        try (var it = new QueueCluster(directory, 1)) {
+            it.create(JOBS, List.of(1), Map.of(HEADERS, "true"));
+            it.set(GROUP, JOBS, "moldau.share.order", "key");
+            it.set(GROUP, JOBS, "moldau.share.retry.backoff.ms", "300000");
+            Map<String, Object> settings = Map.of("bootstrap.servers", it.nodes.bootstrapServers());
+            try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+                for (int i = 0; i <= 9_000; i++) {
+                    var _ = producer.send(new ProducerRecord<>(JOBS, i < 9_000 ? "failing" : "healthy", "job"));
+                }
+            }
+            var hazards = it.nodes.hazards(1);
+
+            try (var worker = it.worker(JOBS, "explicit")) {
+                Await.until("the hazard", () -> {
+                    worker.poll(Duration.ofMillis(50)).forEach(job -> worker.acknowledge(job, AcknowledgeType.RELEASE));
+                    return hazards.count(Hazard.QUEUE_STALLED) == 1;
+                });
+                assertThat(hazards.all())
+                        .anyMatch(hazard -> hazard.text().matches(".*'jobs'.* jobs-0.*limit of unfinished records.*"));
+                assertThat(hazards.blocksReadiness()).isFalse();
+
+                it.set(GROUP, JOBS, "moldau.share.retry.backoff.ms", "10");
+                var keys = new HashSet<String>();
+                Await.until("the other key, and no hazard", () -> {
+                    for (var job : worker.poll(Duration.ofMillis(50))) {
+                        keys.add(job.key());
+                        worker.acknowledge(job, AcknowledgeType.ACCEPT);
+                    }
+                    return keys.contains("healthy") && hazards.count(Hazard.QUEUE_STALLED) == 0;
+                });
+            }
         }
     }
 

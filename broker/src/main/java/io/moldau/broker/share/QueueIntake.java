@@ -95,7 +95,7 @@ final class QueueIntake {
 
     /// How many records the next scan may bring; 0 if there is to be none.
     int scanBudget() {
-        int room = room(MAX_UNFINISHED - (delays == null ? 0 : READ_AHEAD));
+        int room = room(scanLimit());
         boolean worthIt = window.readyCount() == 0 || (window.readyCount() < READ_AHEAD && room >= MIN_UNFINISHED);
         if (settings.keyOrder() && delays != null && (delays.isReopening() || delays.earliestDueMs() <= turnMs)) {
             // A record could pass a due one with its key that is not in the window yet.
@@ -106,6 +106,25 @@ final class QueueIntake {
             room = Math.max(room, MIN_UNFINISHED);
         }
         return worthIt || (restoresOrder() && room > 0) ? Math.clamp(room, 0, MAX_SCAN) : 0;
+    }
+
+    /// The other places are for due records.
+    private int scanLimit() {
+        return MAX_UNFINISHED - (delays == null ? 0 : READ_AHEAD);
+    }
+
+    /// The limit at which failing records keep others from the members; null if they do not. A window that is full of
+    /// locked records, or of those behind them, is only a backlog.
+    WindowStall.@Nullable Limit stalledAt(long readableEnd, long nowMs) {
+        boolean unread = position < readableEnd && room(scanLimit()) <= 0;
+        boolean due = delays != null && delays.firstDueMs() <= nowMs && dueBudget() <= 0;
+        // Each record that is given up lets another one in, so a few may be healthy.
+        if (idle || window.readyCount() > 0 || !(unread || due) || window.countFailing() * 10 < window.size() * 9) {
+            return null;
+        }
+        return window.size() >= (unread ? scanLimit() : MAX_UNFINISHED)
+                ? WindowStall.Limit.RECORDS
+                : WindowStall.Limit.MEMORY;
     }
 
     /// After a load, a due record would pass an unfinished one with its key that has not been read again.

@@ -76,6 +76,7 @@ public final class QueuePartition {
     private final ReadStall scanStall = new ReadStall();
     private final ReadStall rescanStall = new ReadStall();
     private final ReadStall deliveryStall = new ReadStall();
+    private final WindowStall windowStall = new WindowStall();
 
     private boolean prefetching;
     private boolean stepping;
@@ -360,9 +361,20 @@ public final class QueuePartition {
         return bytes;
     }
 
-    /// Why it has not been able to read for some time; null if it has.
+    /// Why it has not got on for some time; null if it has. To be called regularly.
     @Nullable
-    String stall() {
+    String checkStall() {
+        String full;
+        synchronized (owner) {
+            Now now = now();
+            windowStall.update(intake.stalledAt(readableEnd(), now.ms()), now.nanos());
+            full = windowStall.describe(groupId, owner.partition().topicPartition());
+        }
+        String unreadable = readStall();
+        return unreadable == null ? full : unreadable;
+    }
+
+    private @Nullable String readStall() {
         ReadStall stall;
         synchronized (owner) {
             // DeleteRecords or expiry may have moved it on without another read.

@@ -124,6 +124,19 @@ final class QueueWindow {
         return all.size();
     }
 
+    /// The records that are retried, and those behind them with their keys. Too slow for each delivery.
+    int countFailing() {
+        int count = 0;
+        for (QueuedRecord first : all.values()) {
+            if (first.earlierOfKey == null && first.isRetried()) {
+                for (QueuedRecord record = first; record != null; record = record.laterOfKey) {
+                    count++;
+                }
+            }
+        }
+        return count;
+    }
+
     int readyCount() {
         return ready.size();
     }

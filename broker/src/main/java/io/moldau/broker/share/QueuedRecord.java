@@ -55,6 +55,13 @@ final class QueuedRecord {
         return deliveries > 0 && deliveries == loadedDeliveries && stage != Stage.ENDING;
     }
 
+    /// Whether a delivery has failed, and the record waits for another or is in it.
+    boolean isRetried() {
+        return stage != Stage.ENDING
+                && (next == null || next == RecordState.AVAILABLE)
+                && deliveries > (stage == Stage.LOCKED ? 1 : 0);
+    }
+
     long offset() {
         return facts.offset();
     }

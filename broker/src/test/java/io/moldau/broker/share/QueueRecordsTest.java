@@ -420,6 +420,47 @@ class QueueRecordsTest {
         assertThat(queue.intake().reclaimableBytes()).isPositive();
     }
 
+    private static QueueSettings orderedBackoff() {
+        return new QueueSettings(true, backoff().backoff(), 0, false, true, HeaderFilter.ALL);
+    }
+
+    /// Fetches until the window is full or the log is read.
+    ///
+    /// @param fails whether the records are released; otherwise they stay locked
+    private QueueRecords fill(QueueRecords queue, boolean fails) {
+        for (int step = 0; step < 100; step++) {
+            List<Long> offsets = fetch(queue);
+            acknowledge(queue, fails ? offsets : List.of(), Acknowledgement.RELEASE);
+        }
+        return queue;
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "12000, 1, -1, true, 9000000, RECORDS",
+        "12000, 0, -1, true, 9000000, RECORDS",
+        "12000, 0, 0, true, 9000000, RECORDS",
+        "12000, 1, -1, true, 100000, MEMORY",
+        "12000, 0, 0, true, 100000, MEMORY",
+        "9000, 1, -1, true, 9000000,",
+        "12000, 1, -1, false, 9000000,",
+        "12000, 0, -1, false, 9000000,",
+        "12000, 0, -1, false, 100000,"
+    })
+    void aWindowIsStalledOnlyIfFailingRecordsKeepOthersOut(
+            int count, int key, long dueMs, boolean fails, long shareBytes, WindowStall.@Nullable Limit expected)
+            throws IOException {
+        windows = new MemoryShare(MemoryUse.QUEUE_WINDOWS, shareBytes);
+        for (int i = 0; i < count; i++) {
+            append(key, dueMs, RecordFacts.NEVER);
+        }
+        QueueIntake intake = fill(load(orderedBackoff()), fails).intake();
+
+        assertThat(intake.stalledAt(log.size(), nowMs)).isEqualTo(expected);
+        intake.setIdle(true);
+        assertThat(intake.stalledAt(log.size(), nowMs)).isNull();
+    }
+
     @Test
     void aKeyInBackOffHoldsUpOnlyItself() throws IOException {
         List.of(1, 2, 1, 2).forEach(key -> append(key, -1, RecordFacts.NEVER));

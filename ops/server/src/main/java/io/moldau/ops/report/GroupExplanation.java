@@ -169,7 +169,9 @@ final class GroupExplanation {
             return Finding.warning(
                     "The group's start offset has not moved in " + partition + " for " + seconds + " s, with " + unread
                             + ".",
-                    "Its members do not poll, or have not acknowledged " + record);
+                    "In a work queue, records may wait for a due time or a retry: 'moldau queue status "
+                            + now.group().id() + "' counts them, and 'moldau doctor' reports if they hold up others."
+                            + " Otherwise its members do not poll, or have not acknowledged " + record);
         }
         String host = now.group().members().stream()
                 .filter(member -> member.id().equals(position.member()))

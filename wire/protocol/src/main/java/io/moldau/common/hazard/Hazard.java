@@ -46,7 +46,7 @@ public enum Hazard {
     DEAD_LETTERS_BLOCKED(false),
     /// Retention or compaction waits for a work queue, or for the share coordinator that knows of one.
     RETENTION_HELD(false),
-    /// A work queue cannot read its next records.
+    /// A work queue cannot read its next records, or failing records leave no place for them.
     QUEUE_STALLED(false),
     /// The cluster's stored `min.insync.replicas` is lower than the one in this node's settings.
     OVERRIDDEN_SETTING(false),
