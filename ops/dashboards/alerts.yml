@@ -383,6 +383,24 @@ groups:
           summary: "{{ $labels.instance }} deleted records that a work queue had not finished"
           description: "The cause is DeleteRecords or corruption, or retention or compaction below level 9 of moldau.version."
           runbook_url: "ops/docs/operations.md#moldauqueuerecordsdeleted"
+      - alert: MoldauCorruptRecords
+        expr: "moldau_hazards{kind=\"corrupt_records\"} > 0"
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has corrupt records that are not repaired"
+          description: "Fetches of these offsets fail. `moldau doctor` names the partition, the offsets and the file."
+          runbook_url: "ops/docs/operations.md#moldaucorruptrecords"
+      - alert: MoldauHangingTransaction
+        expr: "moldau_hazards{kind=\"hanging_transaction\"} > 0"
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} leads a partition whose transaction does not end"
+          description: "Its read_committed consumers wait. `moldau doctor` names the partition and the offset."
+          runbook_url: "ops/docs/operations.md#moldauhangingtransaction"
       - alert: MoldauCoordinatorLoadFailed
         expr: "moldau_hazards{kind=\"coordinator_load_failed\"} > 0"
         for: 5m
@@ -743,6 +761,6 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} runs with a lower min.insync.replicas than its settings name"
-          description: "The cluster's stored value overrides them. `moldau doctor` has the command that raises it."
+          summary: "{{ $labels.instance }} runs with a weaker durability than was configured"
+          description: "A min.insync.replicas or moldau.durability in a node's settings does not take effect. `moldau doctor` has the command that sets it."
           runbook_url: "ops/docs/operations.md#moldauoverriddensetting"

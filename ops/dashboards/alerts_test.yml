@@ -846,6 +846,50 @@ tests:
               description: "Its leaders move to other in-sync replicas. Check the disk. `/ready` names the directory."
               runbook_url: "ops/docs/operations.md#moldaulogdirectorystalled"
   - interval: 30s
+    name: MoldauCorruptRecords
+    input_series:
+      - series: "moldau_hazards{kind=\"corrupt_records\",instance=\"a:9644\"}"
+        values: "0x4 1x20"
+      - series: "moldau_hazards{kind=\"corrupt_records\",instance=\"b:9644\"}"
+        values: "0x24"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauCorruptRecords
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauCorruptRecords
+        exp_alerts:
+          - exp_labels:
+              severity: "critical"
+              kind: "corrupt_records"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 has corrupt records that are not repaired"
+              description: "Fetches of these offsets fail. `moldau doctor` names the partition, the offsets and the file."
+              runbook_url: "ops/docs/operations.md#moldaucorruptrecords"
+  - interval: 30s
+    name: MoldauHangingTransaction
+    input_series:
+      - series: "moldau_hazards{kind=\"hanging_transaction\",instance=\"a:9644\"}"
+        values: "0x4 1x20"
+      - series: "moldau_hazards{kind=\"hanging_transaction\",instance=\"b:9644\"}"
+        values: "0x24"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauHangingTransaction
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauHangingTransaction
+        exp_alerts:
+          - exp_labels:
+              severity: "critical"
+              kind: "hanging_transaction"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 leads a partition whose transaction does not end"
+              description: "Its read_committed consumers wait. `moldau doctor` names the partition and the offset."
+              runbook_url: "ops/docs/operations.md#moldauhangingtransaction"
+  - interval: 30s
     name: MoldauCoordinatorLoadFailed
     input_series:
       - series: "moldau_hazards{kind=\"coordinator_load_failed\",instance=\"a:9644\"}"
@@ -1775,8 +1819,8 @@ tests:
               kind: "overridden_setting"
               instance: "a:9644"
             exp_annotations:
-              summary: "a:9644 runs with a lower min.insync.replicas than its settings name"
-              description: "The cluster's stored value overrides them. `moldau doctor` has the command that raises it."
+              summary: "a:9644 runs with a weaker durability than was configured"
+              description: "A min.insync.replicas or moldau.durability in a node's settings does not take effect. `moldau doctor` has the command that sets it."
               runbook_url: "ops/docs/operations.md#moldauoverriddensetting"
   - interval: 30s
     name: MoldauStoreErrors

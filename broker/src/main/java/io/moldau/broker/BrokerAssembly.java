@@ -14,6 +14,7 @@ import io.moldau.broker.component.coordinators.GroupComponent;
 import io.moldau.broker.component.coordinators.ShareStateComponent;
 import io.moldau.broker.component.coordinators.TransactionComponent;
 import io.moldau.broker.component.data.DataComponent;
+import io.moldau.broker.component.health.HealthComponent;
 import io.moldau.broker.component.load.LoadComponent;
 import io.moldau.broker.component.maintenance.MaintenanceComponent;
 import io.moldau.broker.component.replicas.ReplicaComponent;
@@ -129,6 +130,7 @@ public final class BrokerAssembly {
                 backup,
                 new TrashComponent(node, logs),
                 new MaintenanceComponent(node, logs, holds),
+                new HealthComponent(node, logs, replicas.partitions()),
                 stores);
 
         this.view = new NodeView.Broker(

@@ -180,6 +180,7 @@ class DamagedReplicaTest {
             });
 
             assertThat(offsets).contains(0L, 2L, 3L, 4L).hasSize(replicas == 1 ? 4 : 5);
+            await(() -> cluster.hazards(DAMAGED).count(Hazard.CORRUPT_RECORDS) == (replicas == 1 ? 1 : 0));
         }
     }
 

@@ -48,7 +48,7 @@ public enum Hazard {
     RETENTION_HELD(false),
     /// A work queue cannot read its next records, or failing records leave no place for them.
     QUEUE_STALLED(false),
-    /// The cluster's stored `min.insync.replicas` is lower than the one in this node's settings.
+    /// A `min.insync.replicas` or `moldau.durability` in a node's settings does not take effect.
     OVERRIDDEN_SETTING(false),
     /// A cluster with other metadata has used the store of tiered storage, so no object is deleted.
     TIER_STORE_SHARED(false),
@@ -57,7 +57,11 @@ public enum Hazard {
     /// A partition of a coordinator's topic cannot be loaded, so its groups or transactions are not served.
     COORDINATOR_LOAD_FAILED(false),
     /// A write, read or fsync in a log directory does not return.
-    LOG_DIRECTORY_STALLED(true);
+    LOG_DIRECTORY_STALLED(true),
+    /// Corrupt records are not repaired, so fetches of them fail.
+    CORRUPT_RECORDS(false),
+    /// A transaction outlasts its longest timeout, so `read_committed` consumers wait.
+    HANGING_TRANSACTION(false);
 
     /// A node describes each raised hazard as a read-only broker setting, `moldau.hazard.KIND.N`, so that a client
     /// finds the hazards of all brokers without knowing their admin listeners.

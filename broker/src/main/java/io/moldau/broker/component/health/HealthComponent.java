@@ -1,0 +1,51 @@
+package io.moldau.broker.component.health;
+
+import io.moldau.broker.component.Component;
+import io.moldau.broker.component.NodeContext;
+import io.moldau.broker.component.health.PartitionHazards.CorruptRange;
+import io.moldau.broker.component.health.PartitionHazards.OpenTransaction;
+import io.moldau.broker.config.TransactionKeys;
+import io.moldau.broker.replica.Partition;
+import io.moldau.broker.replica.PartitionRegistry;
+import io.moldau.log.dir.LogDirs;
+import io.moldau.log.scrub.Damage;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Shows [PartitionHazards] the state of this broker's partitions. It reads only what they publish in memory.
+public record HealthComponent(NodeContext node, LogDirs logs, PartitionRegistry partitions) implements Component {
+
+    private static final long INTERVAL_MS = 5_000;
+
+    @Override
+    public void start() {
+        var hazards =
+                new PartitionHazards(node.hazards(), node.config().get(TransactionKeys.TRANSACTION_MAX_TIMEOUT_MS));
+        node.tasks().every(INTERVAL_MS, "health check of the partitions", () -> {
+            long nowNanos = node.time().nanoseconds();
+            hazards.checkCorruption(corruptRanges(), nowNanos);
+            hazards.checkTransactions(openTransactions(), nowNanos);
+        });
+    }
+
+    private List<CorruptRange> corruptRanges() {
+        return logs.watchedLogs().stream()
+                .flatMap(log -> log.damages().stream()
+                        .filter(Damage::ofRecords)
+                        .map(damage -> new CorruptRange(log.topicPartition(), damage)))
+                .toList();
+    }
+
+    private List<OpenTransaction> openTransactions() {
+        List<OpenTransaction> open = new ArrayList<>();
+        for (Partition partition : partitions.onlinePartitions()) {
+            // The high watermark first: it may advance between the two reads.
+            long committed = partition.highWatermark();
+            long stable = partition.lastStableOffset();
+            if (partition.isLeader() && stable < committed) {
+                open.add(new OpenTransaction(partition.topicPartition(), stable));
+            }
+        }
+        return open;
+    }
+}
