@@ -3,6 +3,7 @@ package io.moldau.broker;
 import io.moldau.broker.component.NodeContext;
 import io.moldau.broker.config.ClusterKeys;
 import io.moldau.broker.config.NodeConfig;
+import io.moldau.broker.controller.ControllerDurability;
 import io.moldau.broker.controller.OperatorRequests;
 import io.moldau.broker.lifecycle.BrokerRegistrar;
 import io.moldau.broker.lifecycle.NodeDirectories;
@@ -74,6 +75,8 @@ final class BrokerRole {
         node.closings().add("listeners", server);
         base.listeners().bind(server, false);
         assembly.start();
+        var durability = new ControllerDurability(node, base.peers().controllers(), base.controllers()::leaderId);
+        node.tasks().every(ControllerDurability.INTERVAL_MS, "check of the controller's durability", durability::check);
         return registrar
                 .ready()
                 .thenCompose(_ -> base.assembly().spaces().reserveNow())
