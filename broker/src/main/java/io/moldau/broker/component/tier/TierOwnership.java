@@ -31,7 +31,7 @@ final class TierOwnership {
             // A copy has an activation of its own, so only a broker of this cluster is ahead in the same one.
             boolean mayArrive = position.isOfSameActivationAs(image)
                     || (position.term() > image.provenance().epoch() && nowNanos - sinceNanos < LAG_NANOS);
-            return switch (position.relationOf(image)) {
+            return switch (relation(position, image)) {
                 case CONTAINS -> false;
                 case BEHIND -> !mayArrive;
                 case DIVERGED, FOREIGN -> true;
@@ -67,11 +67,19 @@ final class TierOwnership {
         this.time = time;
     }
 
+    /// Recovered metadata stands for all that its predecessors held. But a rehearsed recovery has the same predecessor
+    /// as a real one, and that predecessor still runs, so only an operator can hand the store over.
+    private static Relation relation(MetadataPosition position, MetadataImage image) {
+        return position.incarnation().equals(image.cluster().incarnation())
+                ? position.relationOf(image)
+                : Relation.FOREIGN;
+    }
+
     boolean mayDelete() {
         MetadataImage now = image.get();
         return checked
                 && !now.isRecoveryUnfinished()
-                && unknown.values().stream().allMatch(it -> it.position().relationOf(now) == Relation.CONTAINS);
+                && unknown.values().stream().allMatch(it -> relation(it.position(), now) == Relation.CONTAINS);
     }
 
     /// Writes this node's position if it has changed. Also beside a copy, which has to notice the original.
@@ -107,7 +115,7 @@ final class TierOwnership {
             if (!(TierNames.positionOf(entry.key()) instanceof MetadataPosition position)) {
                 return;
             }
-            if (position.relationOf(image.get()) != Relation.CONTAINS) {
+            if (relation(position, image.get()) != Relation.CONTAINS) {
                 if (found.size() < ObjectStore.MAX_KEYS) {
                     found.put(entry.key(), unknown.getOrDefault(entry.key(), new Unknown(position, now)));
                 }
@@ -144,7 +152,8 @@ final class TierOwnership {
                 Hazard.TIER_STORE_SHARED,
                 "",
                 "A cluster with metadata that this broker lacks has used the tiered storage in " + objects.location()
-                        + ": a copy of this cluster, its original, or this cluster before its metadata was restored."
+                        + ": a copy of this cluster, its original, or this cluster before its metadata was restored"
+                        + " or its quorum was recovered."
                         + " This broker deletes no objects there. If it cannot reach its controllers, fix only that."
                         + " Otherwise stop the cluster that is not to continue, for good."
                         + " Then delete all objects "

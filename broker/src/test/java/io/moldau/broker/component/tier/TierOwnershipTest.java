@@ -12,6 +12,8 @@ import io.moldau.metadata.controller.TestImages;
 import io.moldau.metadata.image.MetadataHistory;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.MetadataPosition;
+import io.moldau.metadata.image.MetadataRecovery;
+import io.moldau.metadata.record.ClusterRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.testing.MockTime;
 import java.util.List;
@@ -75,6 +77,29 @@ class TierOwnershipTest {
 
         assertThat(List.of(copy, original)).allMatch(it -> it.hazards.count(Hazard.TIER_STORE_SHARED) == 1);
         assertThat(store.keys()).hasSize(2);
+    }
+
+    @Test
+    void aRecoveredClusterDeletesOnlyAfterAnOperatorHasRemovedItsPredecessorsPositions() throws StoreException {
+        new Broker().ownership.announce();
+        Broker recovered = new Broker();
+        var recovery = new MetadataRecovery(
+                List.of(shared.cluster().incarnation()), 1, shared.offset() + 1, 0, List.of(), List.of(), false);
+        var identity = ClusterRecord.newBuilder()
+                .setClusterId(MetadataRecords.id(shared.cluster().clusterId()))
+                .setIncarnation(MetadataRecords.id(new Uuid(6, 6)))
+                .build();
+        recovered.image = activated(
+                TestImages.apply(MetadataImage.EMPTY, List.of(MetadataRecords.of(identity), recovery.toRecord())), 2);
+        assertThat(MetadataPosition.of(shared).relationOf(recovered.image))
+                .isEqualTo(MetadataPosition.Relation.CONTAINS);
+
+        assertThat(recovered.mayDeleteAfterCheck()).isFalse();
+        assertThat(recovered.hazards.count(Hazard.TIER_STORE_SHARED)).isOne();
+
+        store.delete(store.keys());
+        assertThat(recovered.mayDeleteAfterCheck()).isTrue();
+        assertThat(recovered.hazards.all()).isEmpty();
     }
 
     @Test
