@@ -108,6 +108,22 @@ class BalancePlannerTest {
     }
 
     @Test
+    void oneBrokerInAnotherRackGetsAtMostTwiceTheMean() {
+        var cluster = new LoadedCluster().broker(9, "A", false);
+        for (int id = 0; id < 9; id++) {
+            cluster.broker(id, "a", false);
+        }
+        for (int id = 0; id < 9; id++) {
+            cluster.partitions("t", 10, MIB, 0, id, (id + 1) % 9);
+        }
+
+        BalancePlan plan = cluster.carryOut(cluster.plan());
+
+        assertThat(plan.moves()).filteredOn(move -> move.to().contains(9)).hasSize(2 * 180 / 10);
+        assertThat(cluster.plan().moves()).isEmpty();
+    }
+
+    @Test
     void aDrainGivesUpARackOnlyForABrokerThatIsGoneAndHasNoNeighbour() {
         var cluster = new LoadedCluster()
                 .broker(0, "a", false)
