@@ -2,7 +2,6 @@ package io.moldau.broker.share;
 
 import io.moldau.broker.share.InFlightRecords.Span;
 import io.moldau.broker.share.QueueRecords.Now;
-import io.moldau.common.memory.MemoryShare;
 import java.util.TreeMap;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -14,20 +13,18 @@ final class QueueIntake {
     /// With the finished ranges between them, so many fit one record of the share coordinator.
     static final int MAX_UNFINISHED = 10_000;
 
-    /// What a partition gets although the node's share is used up.
-    private static final int MIN_UNFINISHED = 128;
+    private static final int MIN_UNFINISHED = WindowMemory.MIN_RECORDS;
 
-    /// The same for an idle one: enough for expiry and the age of the oldest record, and little for many of them.
+    /// The same for an idle partition: enough for expiry and the age of the oldest record, and little for many of them.
     private static final int MIN_IDLE_UNFINISHED = 8;
 
     /// The log is read, and due records are fetched, until so many of each are ready.
     private static final int READ_AHEAD = 1_000;
 
     private static final int MAX_SCAN = 2_048;
-    private static final int RECORD_BYTES = 240;
 
     private final QueueSettings settings;
-    private final MemoryShare memory;
+    private final WindowMemory memory;
     private final QueueWindow window;
 
     /// Adds a record to the window, at a time in nanoseconds.
@@ -44,7 +41,6 @@ final class QueueIntake {
     /// With key order, the next record waits until those that were due by this time have entered; negative for none.
     private long turnMs = -1;
 
-    private long countedBytes;
     private boolean idle;
 
     /// The last record read had expired and needs no dead letter. Such records leave the window at once, and each
@@ -54,6 +50,7 @@ final class QueueIntake {
     private boolean closed;
 
     QueueIntake(
+            String groupId,
             QueueSettings settings,
             QueuePartition.Services services,
             QueueRecords.Loaded loaded,
@@ -61,7 +58,7 @@ final class QueueIntake {
             QueueWindow window,
             ObjLongConsumer<QueuedRecord> entry) {
         this.settings = settings;
-        this.memory = services.windowMemory();
+        this.memory = new WindowMemory(groupId, services.windowMemory(), services.reserve());
         this.window = window;
         this.entry = entry;
         long start = loaded.start();
@@ -132,20 +129,14 @@ final class QueueIntake {
         return settings.keyOrder() && delays != null && position < delays.storedEnd();
     }
 
-    /// Idle queues read ahead within a quarter of the node's share, and others within three quarters. The rest is for
-    /// those whose members would otherwise get nothing.
+    /// Idle queues read ahead within a quarter of the node's share, and others within three quarters. The rest, and
+    /// then the reserve, is for those whose members would otherwise get nothing.
     private int room(int most) {
-        long fits =
-                Math.max(minUnfinished() - window.size(), fitWithin(memory.limit() / 4 * (idle && !expiring ? 1 : 3)));
+        long capacity = Math.max(minUnfinished(), memory.capacityWithin(idle && !expiring ? 1 : 3));
         if (!idle && window.readyCount() == 0) {
-            fits = Math.max(fits, Math.min(MIN_UNFINISHED, fitWithin(memory.limit())));
+            capacity = Math.max(capacity, Math.min(window.size() + MIN_UNFINISHED, memory.capacity()));
         }
-        return (int) Math.min(most - window.size(), fits);
-    }
-
-    /// How many more records fit. During a scan the window has some that are not counted yet.
-    private long fitWithin(long limitBytes) {
-        return (limitBytes - memory.used() + countedBytes) / RECORD_BYTES - window.size();
+        return (int) (Math.min(most, capacity) - window.size());
     }
 
     private int minUnfinished() {
@@ -344,14 +335,13 @@ final class QueueIntake {
                 && window.byOffset().values().stream().anyMatch(QueuedRecord::awaitsRetrySinceLoad)) {
             return 0;
         }
-        return (long) Math.max(0, window.size() - window.delayed().size() - MIN_IDLE_UNFINISHED) * RECORD_BYTES;
+        return (long) Math.max(0, window.size() - window.delayed().size() - MIN_IDLE_UNFINISHED)
+                * WindowMemory.RECORD_BYTES;
     }
 
     /// After the window has changed its size.
     void countMemory() {
-        long bytes = closed ? 0 : (long) window.size() * RECORD_BYTES;
-        memory.reserve(bytes - countedBytes);
-        countedBytes = bytes;
+        memory.count(closed ? 0 : window.size());
     }
 
     void close() {

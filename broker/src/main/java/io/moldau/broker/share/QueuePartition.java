@@ -40,6 +40,7 @@ public final class QueuePartition {
     /// What the work queues of a node share.
     public record Services(
             MemoryShare windowMemory,
+            WindowReserve reserve,
             MemoryShare delayMemory,
             MemorySource buffers,
             RandomGenerator random,

@@ -60,6 +60,7 @@ final class QueueRecords implements RecordLedger {
 
     /// @param known the delayed records of the loaded state, from a [QueueStandby]; null if they are to be read
     QueueRecords(
+            String groupId,
             QueueSettings settings,
             QueuePartition.Services services,
             Loaded loaded,
@@ -69,7 +70,7 @@ final class QueueRecords implements RecordLedger {
         this.services = services;
         this.changes = new QueueChanges(loaded.state().dead(), loaded.state().expired());
         this.endings = new QueueEndings(window, settings, services.counters(), nowNanos);
-        this.intake = new QueueIntake(settings, services, loaded, known, window, this::enter);
+        this.intake = new QueueIntake(groupId, settings, services, loaded, known, window, this::enter);
         this.snapshots = new QueueSnapshots(loaded, window, intake, changes);
     }
 

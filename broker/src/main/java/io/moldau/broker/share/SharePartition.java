@@ -458,7 +458,7 @@ public final class SharePartition implements PartitionWatcher {
                 plain.lockExhausted(deliveryLimit, new Lock(NOBODY, now));
                 records = plain;
             } else {
-                var queued = new QueueRecords(wanted, services.queues(), loaded, known, now);
+                var queued = new QueueRecords(key.groupId(), wanted, services.queues(), loaded, known, now);
                 records = queued;
                 queue = new QueuePartition(this, services, wanted, queued);
             }

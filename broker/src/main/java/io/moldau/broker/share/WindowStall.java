@@ -44,7 +44,7 @@ final class WindowStall {
                 + ": records that wait for a retry, or behind one with their key, "
                 + (limit == Limit.RECORDS
                         ? "have reached the partition's limit of unfinished records."
-                        : "use all the memory that this broker has left for the group (queue_windows).")
+                        : "use all the memory that this broker has left for the group (queue_windows, queue_reserve).")
                 + " 'moldau queue status' counts them. Fix the consumers, and lower the group's"
                 + " moldau.share.retry.backoff.ms to retry sooner. Consumers can also reject such records, which"
                 + " discards them unless the group has a dead-letter topic."

@@ -12,6 +12,7 @@ import io.moldau.broker.share.InFlightRecords.Snapshot;
 import io.moldau.broker.share.InFlightRecords.Span;
 import io.moldau.broker.share.InFlightRecords.UnlockTerms;
 import io.moldau.broker.share.InFlightRecords.Verdict;
+import io.moldau.common.memory.MemoryBudget;
 import io.moldau.common.memory.MemoryShare;
 import io.moldau.common.memory.MemoryUse;
 import io.moldau.testing.Seeds;
@@ -42,6 +43,9 @@ class QueueRecordsTest {
     private final List<RecordFacts> log = new ArrayList<>();
     private final TreeMap<Long, RecordRun> storedRuns = new TreeMap<>();
     private MemoryShare windows = MemoryShare.unlimited(MemoryUse.QUEUE_WINDOWS);
+    private MemoryShare reserveMemory = new MemoryShare(MemoryUse.QUEUE_RESERVE, 0);
+    private WindowReserve reserve = new WindowReserve(reserveMemory);
+    private String groupId = "g";
     private final ShareCounters counters = new ShareCounters();
     private MemoryShare waiting = MemoryShare.unlimited(MemoryUse.DELAYED_RECORDS);
     private Snapshot stored = new Snapshot(0, 0, List.of());
@@ -60,10 +64,11 @@ class QueueRecordsTest {
     }
 
     private QueueRecords load(QueueSettings settings, @Nullable DelayedRecords known) throws IOException {
-        var services = new QueuePartition.Services(windows, waiting, new HeapMemory(), new Random(1), counters);
+        var services =
+                new QueuePartition.Services(windows, reserve, waiting, new HeapMemory(), new Random(1), counters);
         var loaded = new QueueRecords.Loaded(
                 stored.startOffset(), List.copyOf(storedRuns.values()), QueueState.decode(stored.queue()), log.size());
-        return new QueueRecords(settings, services, loaded, known, now().nanos());
+        return new QueueRecords(groupId, settings, services, loaded, known, now().nanos());
     }
 
     private void store(QueueRecords queue, Verdict.Accepted change) {
@@ -459,6 +464,76 @@ class QueueRecordsTest {
         assertThat(intake.stalledAt(log.size(), nowMs)).isEqualTo(expected);
         intake.setIdle(true);
         assertThat(intake.stalledAt(log.size(), nowMs)).isNull();
+    }
+
+    /// The shares of a heap of 256 MiB.
+    private void useSmallHeap() {
+        var budget = new MemoryBudget(256 << 20, 256 << 20);
+        windows = budget.share(MemoryUse.QUEUE_WINDOWS);
+        reserveMemory = budget.share(MemoryUse.QUEUE_RESERVE);
+        reserve = new WindowReserve(reserveMemory);
+    }
+
+    private QueueRecords failInNewPartition(String group, int count, int key, long dueMs) throws IOException {
+        groupId = group;
+        log.clear();
+        storedRuns.clear();
+        stored = new Snapshot(0, 0, List.of());
+        for (int i = 0; i < count; i++) {
+            append(key, dueMs, RecordFacts.NEVER);
+        }
+        return fill(load(orderedBackoff()), true);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 100, 0, -1", "1, 100, 1, -1", "1, 100, 0, 0", "8, 3, 0, -1", "8, 3, 1, -1", "8, 3, 0, 0"})
+    void groupsThatFillTheShareWithWaitingRecordsDoNotStopAnother(int groups, int partitions, int key, long dueMs)
+            throws IOException {
+        useSmallHeap();
+        var all = new ArrayList<QueueRecords>();
+        for (int i = 0; i < groups * partitions; i++) {
+            all.add(failInNewPartition("failing-" + i / partitions, 10_000, key, dueMs));
+        }
+        assertThat(windows.fits(WindowMemory.RECORD_BYTES)).isFalse();
+
+        QueueRecords queue = failInNewPartition("other", 400, key, dueMs);
+        all.add(queue);
+        for (int i = 0; i < 1_000; i++) {
+            append(0, dueMs, RecordFacts.NEVER);
+        }
+
+        assertThat(drain(queue)).hasSize(1_000);
+        assertThat(reserveMemory.used()).isBetween(1L, reserveMemory.limit());
+        assertThat(windows.used())
+                .isLessThanOrEqualTo(
+                        windows.limit() + (long) all.size() * WindowMemory.MIN_RECORDS * WindowMemory.RECORD_BYTES);
+        all.forEach(QueueRecords::close);
+        assertThat(List.of(windows.used(), reserveMemory.used())).containsOnly(0L);
+    }
+
+    @Test
+    void aLoanIsReturnedWhenTheShareHasSpaceAgain() throws IOException {
+        useSmallHeap();
+        windows.reserve(windows.limit());
+        QueueRecords queue = failInNewPartition("g", 400, 0, -1);
+        assertThat(reserveMemory.used()).isPositive();
+
+        windows.release(windows.limit());
+        assertThat(fetch(queue)).isEmpty();
+
+        assertThat(reserveMemory.used()).isZero();
+        assertThat(windows.used()).isEqualTo(400L * WindowMemory.RECORD_BYTES);
+    }
+
+    @Test
+    void failedDelayedRecordsThatALoadBringsBackDoNotUseUpTheReserve() throws IOException {
+        useSmallHeap();
+        failInNewPartition("g", 10_000, 0, 0).close();
+        windows.reserve(windows.limit());
+
+        assertThat(fill(load(orderedBackoff()), true).runCount()).isEqualTo(10_000);
+
+        assertThat(reserveMemory.used()).isLessThan(reserveMemory.limit() / 8);
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.moldau.broker.share.ShareGroupState;
 import io.moldau.broker.share.SharePartition;
 import io.moldau.broker.share.SharePartitions;
 import io.moldau.broker.share.ShareSessions;
+import io.moldau.broker.share.WindowReserve;
 import io.moldau.common.memory.MemoryShare;
 import io.moldau.common.memory.MemoryUse;
 
@@ -53,6 +54,8 @@ public final class ShareDeliveryComponent implements Component {
                                 node.background(),
                                 new QueuePartition.Services(
                                         node.platform().memory().share(MemoryUse.QUEUE_WINDOWS),
+                                        new WindowReserve(
+                                                node.platform().memory().share(MemoryUse.QUEUE_RESERVE)),
                                         node.platform().memory().share(MemoryUse.DELAYED_RECORDS),
                                         node.platform().buffers(),
                                         node.platform().random(),

@@ -29,6 +29,7 @@ import io.moldau.broker.share.SharePartition;
 import io.moldau.broker.share.SharePartitions;
 import io.moldau.broker.share.ShareSessions;
 import io.moldau.broker.share.TestShareSettings;
+import io.moldau.broker.share.WindowReserve;
 import io.moldau.broker.transaction.TestVerification;
 import io.moldau.common.FaultHandler;
 import io.moldau.common.TopicPartition;
@@ -215,6 +216,7 @@ public final class DataNode implements AutoCloseable {
         var counters = new ShareCounters();
         var queues = new QueuePartition.Services(
                 budget.share(MemoryUse.QUEUE_WINDOWS),
+                new WindowReserve(budget.share(MemoryUse.QUEUE_RESERVE)),
                 MemoryShare.unlimited(MemoryUse.DELAYED_RECORDS),
                 memory,
                 new Random(1),
