@@ -29,7 +29,8 @@ spec:
             - name: prune
               image: moldau:dev
               imagePullPolicy: IfNotPresent
-              args: [backup, prune, --keep-days, "7"]
+              # --node limits the job to this cluster's own backups, also in a store that it shares with a drill.
+              args: [backup, prune, --keep-days, "7", --node, "http://moldau-broker:9644"]
               envFrom:
                 - secretRef: {name: moldau-backup}
               resources:

@@ -30,7 +30,14 @@ spec:
             - name: prune
               image: {{ printf "%s:%s" .Values.image.repository .Values.image.tag | quote }}
               imagePullPolicy: {{ .Values.image.pullPolicy }}
-              args: [backup, prune, --keep-days, {{ int .Values.backup.keepDays | quote }}]
+              # --node limits the job to this release's own backups, also in a store that it shares with a drill.
+              args:
+                - backup
+                - prune
+                - --keep-days
+                - {{ int .Values.backup.keepDays | quote }}
+                - --node
+                - {{ printf "http://%s-broker.%s:9644" (include "moldau.name" .) (include "moldau.domain" .) | quote }}
               env: {{- include "moldau.stores" . | nindent 16 }}
               resources:
                 requests: {cpu: 100m, memory: 384Mi}

@@ -7,13 +7,10 @@ import io.moldau.log.store.StoreException.Kind;
 import io.moldau.metadata.message.SavedChain;
 import io.moldau.metadata.message.SavedCut;
 import io.moldau.metadata.message.SavedRange;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Deletes old cuts of one source, and the objects that nothing needs then. It may run beside a backup or a restore.
@@ -34,69 +31,10 @@ public record BackupPruning(BackupStore store, String source, int maxObjects) {
     /// A pin is written once, so this is the longest restore that it protects.
     private static final long ABANDONED_RESTORE_MS = TimeUnit.DAYS.toMillis(7);
 
-    public record Result(int cuts, int keptCuts, int objects, long bytes) {
-        Result plus(Result other) {
-            return new Result(
-                    cuts + other.cuts, keptCuts + other.keptCuts, objects + other.objects, bytes + other.bytes);
-        }
-    }
+    public record Result(int cuts, int keptCuts, int objects, long bytes) {}
 
     public BackupPruning(BackupStore store, String source) {
         this(store, source, MAX_OBJECTS);
-    }
-
-    /// Prunes each of [BackupStore#relatedSources] by itself, and of several only those with a [SourceRetention].
-    ///
-    /// @throws StoreException only after the last one, so that a drill's broken backup does not stop the others
-    public static Result pruneRelated(
-            BackupStore store, String source, long retentionMs, long nowMs, Consumer<String> notes)
-            throws StoreException {
-        List<String> sources = store.relatedSources(source);
-        var total = new Result(0, 0, 0, 0);
-        var failures = new ArrayList<StoreException>();
-        var messages = new StringBuilder();
-        for (String each : sources) {
-            try {
-                var retention = new SourceRetention(store.objects(), each);
-                OptionalLong keptMs = OptionalLong.of(retentionMs);
-                if (sources.size() == 1) {
-                    retention.store(retentionMs, notes);
-                } else {
-                    keptMs = retention.amongSeveral(retentionMs, notes);
-                }
-                var pruning = new BackupPruning(store, each);
-                if (keptMs.isPresent()) {
-                    total = total.plus(pruning.prune(nowMs - keptMs.getAsLong(), nowMs));
-                } else {
-                    pruning.requireNotGrowing(nowMs - retentionMs);
-                }
-            } catch (StoreException e) {
-                failures.add(e);
-                messages.append(" Source ").append(each).append(": ").append(e.getMessage());
-            }
-        }
-        if (failures.isEmpty() && total.keptCuts() == 0) {
-            throw new StoreException(
-                    Kind.MISCONFIGURED,
-                    store.objects().location() + " has backups of several clusters. Choose with --source among "
-                            + String.join(", ", sources) + ".");
-        }
-        if (failures.isEmpty()) {
-            return total;
-        }
-        StoreException first = failures.getFirst();
-        String pruned = "The prune failed for " + failures.size() + " of " + sources.size() + " sources.";
-        throw sources.size() == 1 ? first : new StoreException(first.kind(), pruned + messages, first);
-    }
-
-    /// A job must not keep succeeding while it skips the cluster that replaced production.
-    private void requireNotGrowing(long sinceMs) throws StoreException {
-        List<CutName> cuts = cuts();
-        if (cuts.getFirst().timeMs() > sinceMs && cuts.getLast().timeMs() < sinceMs) {
-            throw new StoreException(
-                    Kind.MISCONFIGURED,
-                    "It has both recent and expired cuts, and is never pruned. Prune it once with --source.");
-        }
     }
 
     /// Keeps what a restore to `sinceMs` or any later time needs, and so always the newest cut. An incomplete
@@ -157,12 +95,16 @@ public record BackupPruning(BackupStore store, String source, int maxObjects) {
         return list(end);
     }
 
-    private int deleteOldCuts(List<CutName> cuts, long sinceMs) throws StoreException {
+    /// Those of a source's cuts, newest first, that no restore to `sinceMs` or later needs.
+    static List<CutName> expired(List<CutName> cuts, long sinceMs) {
         List<CutName> due = cuts.stream().filter(cut -> cut.timeMs() <= sinceMs).toList();
         CutName complete =
                 due.stream().filter(cut -> !cut.isIncomplete()).findFirst().orElse(null);
-        List<CutName> old =
-                due.stream().skip(1).filter(cut -> !cut.equals(complete)).toList();
+        return due.stream().skip(1).filter(cut -> !cut.equals(complete)).toList();
+    }
+
+    private int deleteOldCuts(List<CutName> cuts, long sinceMs) throws StoreException {
+        List<CutName> old = expired(cuts, sinceMs);
         for (CutName cut : old.reversed()) {
             store.delete(BackupStore.CUTS, cut);
         }

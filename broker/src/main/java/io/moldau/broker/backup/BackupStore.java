@@ -85,22 +85,7 @@ public record BackupStore(ObjectStore objects) {
                                 + Instant.ofEpochMilli(cuts.getLast().timeMs()) + "."));
     }
 
-    /// The named source alone, or else all sources.
-    ///
-    /// @param source may be empty if the store shows that all its sources are related
-    List<String> relatedSources(String source) throws StoreException {
-        List<CutName> cuts = requireCuts(source);
-        List<String> sources = sources(cuts);
-        if (sources.size() > 1) {
-            SourceLineage lineage = SourceLineage.read(objects);
-            if (!lineage.relatives(sources.getFirst()).containsAll(sources)) {
-                throw severalSources(cuts, lineage);
-            }
-        }
-        return sources;
-    }
-
-    private List<CutName> requireCuts(String source) throws StoreException {
+    List<CutName> requireCuts(String source) throws StoreException {
         List<CutName> cuts = names(CUTS, source.isEmpty() ? "" : source + "/");
         if (cuts.isEmpty()) {
             throw new StoreException(

@@ -5,12 +5,10 @@ import io.moldau.log.store.ObjectStore;
 import io.moldau.log.store.StoreException;
 import io.moldau.metadata.record.RestoreRecord;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 
 /// Which sources of a store descend from which, by a restore or a recovery of the quorum. Each link is the name of an
-/// empty object, `lineage/SOURCE/ANCESTOR`. It outlives the cuts of both, since it may connect two other sources.
+/// empty object, `lineage/SOURCE/ANCESTOR`. It also shows that `SOURCE` uses the store before it has a cut.
 public record SourceLineage(List<Link> links) {
     private static final String AREA = "lineage/";
 
@@ -53,20 +51,5 @@ public record SourceLineage(List<Link> links) {
                 .filter(link -> link.source().equals(source))
                 .map(Link::ancestor)
                 .toList();
-    }
-
-    /// The source itself, and all that links connect it to in either direction.
-    Set<String> relatives(String source) {
-        var found = new HashSet<>(Set.of(source));
-        for (int known = 0; known < found.size(); ) {
-            known = found.size();
-            for (Link link : links) {
-                if (found.contains(link.source()) || found.contains(link.ancestor())) {
-                    found.add(link.source());
-                    found.add(link.ancestor());
-                }
-            }
-        }
-        return found;
     }
 }

@@ -93,6 +93,16 @@ class ChartIT {
     }
 
     @Test
+    void thePruneJobLearnsItsSourceFromTheBrokersOfItsRelease() throws Exception {
+        Chart chart = Chart.render(directory, "{s3: {secret: keys}, backup: {url: 's3://backups', keepDays: 7}}");
+        JsonObject job = chart.object("CronJob", "demo-moldau-prune");
+
+        assertThat(at(job, "spec/jobTemplate/spec/template/spec/containers/0/args")
+                        .toString())
+                .contains("\"--node\",\"http://demo-moldau-broker." + Chart.DOMAIN + ":9644\"");
+    }
+
+    @Test
     void everyPodHasValidSettingsAndAnIdOfItsOwn() throws Exception {
         Chart chart =
                 Chart.render(directory, "config: {log.segment.bytes: 536870912, auto.create.topics.enable: false}");

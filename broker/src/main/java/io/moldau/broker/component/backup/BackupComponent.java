@@ -10,6 +10,7 @@ import io.moldau.broker.coordinator.log.HeldCoordinatorLog;
 import io.moldau.broker.peer.BrokerLinks;
 import io.moldau.broker.replica.PartitionRegistry;
 import io.moldau.common.MoldauVersion;
+import io.moldau.common.Uuid;
 import io.moldau.log.dir.LogCleaner;
 import io.moldau.log.store.ObjectStore;
 import io.moldau.metadata.controller.op.RestoreCalls;
@@ -183,6 +184,9 @@ public final class BackupComponent implements Component, MetadataPublisher {
                     (node.time().milliseconds() - backup.getLast().getCutMs()) / 1e3);
             metrics.add(
                     "moldau_backup_missed_offsets", (double) backup.getLast().getMissedOffsets());
+        }
+        if (!image.cluster().incarnation().equals(Uuid.ZERO)) {
+            metrics.add("moldau_backup_source", 1, context.source());
         }
         metrics.add("moldau_backup_interval_seconds", intervalMs(image) / 1e3);
         metrics.add("moldau_backup_failing", backup.getProblem().isEmpty() ? 0 : 1);

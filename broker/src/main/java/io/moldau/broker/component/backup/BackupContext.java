@@ -36,8 +36,13 @@ public record BackupContext(
                 "Broker " + node.nodeId() + " has no moldau.backup.url. Set it on all brokers and restart them."));
     }
 
+    /// The name under which this cluster writes to the store.
+    String source() {
+        return node.image().cluster().incarnation().toString();
+    }
+
     CutPin pin(CutName name) {
-        return new CutPin(store(), name, node.image().cluster().incarnation().toString());
+        return new CutPin(store(), name, source());
     }
 
     MemoryShare memory() {

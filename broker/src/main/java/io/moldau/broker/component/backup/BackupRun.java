@@ -178,7 +178,7 @@ public final class BackupRun {
         begun = true;
     }
 
-    /// Before the first cut, so that a prune never sees this source without it. A bucket policy that does not allow
+    /// Before the first cut, so that a restore never offers this source without it. A bucket policy that does not allow
     /// the prefix must not prevent backups.
     private void writeLineage() throws StoreException {
         MetadataImage image = context.node().image();
@@ -192,7 +192,7 @@ public final class BackupRun {
             if (e.kind() != StoreException.Kind.DENIED) {
                 throw e;
             }
-            LOG.warn("Cannot store this cluster's lineage, so prune needs --source reason=\"{}\"", e.getMessage());
+            LOG.warn("Cannot store this cluster's lineage reason=\"{}\"", e.getMessage());
         }
     }
 

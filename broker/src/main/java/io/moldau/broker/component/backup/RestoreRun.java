@@ -3,6 +3,7 @@ package io.moldau.broker.component.backup;
 import io.moldau.broker.backup.BackupStore;
 import io.moldau.broker.backup.CutGaps;
 import io.moldau.broker.backup.CutName;
+import io.moldau.broker.backup.SourceLineage;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.MoldauVersion;
@@ -20,9 +21,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// What the broker in charge does in each phase of a restore. Every phase can be repeated. Owned by its steps.
 public record RestoreRun(BackupContext context, RestoreRecord state) {
+    private static final Logger LOG = LoggerFactory.getLogger(RestoreRun.class);
     private static final int BATCH_RECORDS = 1000;
 
     /// Completes when the controller has the outcome, which may be a problem.
@@ -56,6 +60,7 @@ public record RestoreRun(BackupContext context, RestoreRecord state) {
                         Errors.UNKNOWN_TOPIC_OR_PARTITION, "The cut has no topic to exclude for " + unknown + ".");
             }
             requireAcceptedGaps(name, found);
+            writeLineage(name);
             context.pin(name).write(found, context.level());
             return List.of(AdvanceRestoreRequest.newBuilder()
                     .setCut(name.path())
@@ -83,6 +88,19 @@ public record RestoreRun(BackupContext context, RestoreRecord state) {
         }
         requests.getLast().setLast(true);
         return requests;
+    }
+
+    /// From here on, a prune that does not know its cluster may be this cluster's job, and so deletes nothing. A
+    /// restore needs only read access, so it continues if the store refuses.
+    private void writeLineage(CutName name) {
+        try {
+            new SourceLineage(List.of(new SourceLineage.Link(context.source(), name.source())))
+                    .write(context.store().objects());
+        } catch (StoreException e) {
+            LOG.warn(
+                    "Cannot store this cluster's lineage, so run its prune only with --node reason=\"{}\"",
+                    e.getMessage());
+        }
     }
 
     /// A restore cannot be cancelled, so only the operator may choose between missing records and an older cut.

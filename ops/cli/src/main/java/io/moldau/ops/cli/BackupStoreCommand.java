@@ -5,6 +5,7 @@ import io.moldau.broker.backup.BackupStore;
 import io.moldau.broker.backup.BackupVerification;
 import io.moldau.broker.backup.CutGaps;
 import io.moldau.broker.backup.CutName;
+import io.moldau.broker.backup.PruneOwnership;
 import io.moldau.broker.config.ConfiguredStores;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.store.RealStores;
@@ -17,6 +18,7 @@ import io.moldau.metadata.message.SavedCut;
 import io.moldau.ops.NodeSettings;
 import io.moldau.ops.report.TextTable;
 import io.moldau.ops.report.Words;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -75,18 +77,27 @@ abstract class BackupStoreCommand implements Callable<Integer> {
 
     private StoreSettings settings() {
         try {
-            Map<String, String> overrides = url == null ? Map.of() : Map.of("moldau.backup.url", url);
-            Map<String, String> all = NodeSettings.load(
-                            Optional.ofNullable(config),
-                            overrides,
-                            context.machine().environment())
-                    .settings();
-            return ConfiguredStores.backup(NodeConfig.fromProperties(all))
+            return ConfiguredStores.backup(nodeConfig())
                     .orElseThrow(() -> new ToolException(
                             "No backup store was named.", "Give --url, or --config with moldau.backup.url."));
         } catch (ConfigException e) {
             throw new ToolException(String.valueOf(e.getMessage()), "Correct --url or the settings.");
         }
+    }
+
+    private NodeConfig nodeConfig() {
+        Map<String, String> overrides = url == null ? Map.of() : Map.of("moldau.backup.url", url);
+        Map<String, String> all = NodeSettings.load(
+                        Optional.ofNullable(config),
+                        overrides,
+                        context.machine().environment())
+                .settings();
+        return NodeConfig.fromProperties(all);
+    }
+
+    /// Without `--config`, the data directory is a default, and may be any node's.
+    Optional<String> sourceOfConfiguredNode() {
+        return config == null ? Optional.empty() : OwnSource.ofDirectories(nodeConfig());
     }
 
     List<CutName> cuts(BackupStore store) throws StoreException {
@@ -233,8 +244,13 @@ abstract class BackupStoreCommand implements Callable<Integer> {
     @Command(
             name = "prune",
             description =
-                    "Deletes old cuts, and the objects that neither a kept cut nor a running backup needs. The newest cut of each source always stays. If the store also has clusters that were restored or recovered from one, it prunes those whose retention an earlier prune has stored. Beside any other it needs --source.",
-            footer = {"", "Examples:", "  moldau backup prune --url file:/backups --keep-days 7"})
+                    "Deletes old cuts, and the objects that neither a kept cut nor a running backup needs. The newest cut always stays. It prunes one source: that of --source, of the broker at --node, or of the data directories in --config. Without any of these it deletes only from a store that no second cluster has used.",
+            footer = {
+                "",
+                "Examples:",
+                "  moldau backup prune --config server.properties --keep-days 7",
+                "  moldau backup prune --url file:/backups --node http://127.0.0.1:9644 --keep-days 7"
+            })
     static final class Prune extends BackupStoreCommand {
         @Option(
                 names = "--keep-days",
@@ -242,6 +258,12 @@ abstract class BackupStoreCommand implements Callable<Integer> {
                 required = true,
                 description = "Keeps what a restore to any time in the last N days needs.")
         private int days;
+
+        @Option(
+                names = "--node",
+                paramLabel = "URL",
+                description = "The admin listener of a broker, whose cluster's backups are pruned.")
+        private @Nullable URI node;
 
         Prune(ToolContext context) {
             super(context);
@@ -253,7 +275,7 @@ abstract class BackupStoreCommand implements Callable<Integer> {
                 throw new ToolException("--keep-days is negative.", "Give 0 to keep only the newest cut.");
             }
             long nowMs = context.time().milliseconds();
-            var pruned = BackupPruning.pruneRelated(store, source, TimeUnit.DAYS.toMillis(days), nowMs, context::note);
+            BackupPruning.Result pruned = prune(store, nowMs - TimeUnit.DAYS.toMillis(days), nowMs);
             Map<String, Object> value = new LinkedHashMap<>();
             value.put("deletedCuts", pruned.cuts());
             value.put("keptCuts", pruned.keptCuts());
@@ -265,6 +287,22 @@ abstract class BackupStoreCommand implements Callable<Integer> {
                     "Deleted " + Words.count(pruned.cuts(), "cut") + " and " + Words.bytes(pruned.bytes()) + " in "
                             + Words.count(pruned.objects(), "object") + "; kept "
                             + Words.count(pruned.keptCuts(), "cut") + ".");
+        }
+
+        private BackupPruning.Result prune(BackupStore store, long sinceMs, long nowMs) throws StoreException {
+            String chosen = source;
+            if (chosen.isEmpty()) {
+                Optional<String> own = node == null
+                        ? sourceOfConfiguredNode()
+                        : Optional.of(OwnSource.ofBroker(context.machine(), node));
+                PruneOwnership ownership = PruneOwnership.read(store);
+                Optional<String> owned = ownership.choose(own, sinceMs, context::note);
+                if (owned.isEmpty()) {
+                    return new BackupPruning.Result(0, ownership.cuts().size(), 0, 0);
+                }
+                chosen = owned.get();
+            }
+            return new BackupPruning(store, chosen).prune(sinceMs, nowMs);
         }
     }
 }

@@ -237,12 +237,14 @@ class BackupIT {
         }
         Path orphan = Files.writeString(Objects.requireNonNull(piece).resolveSibling("0-0-0123456789abcdef.log"), "x");
         String url = "file:" + copy;
+        // Another cluster has restored from this store, so a prune must know its source.
+        String source = copy.resolve("data").relativize(orphan).getName(0).toString();
         assertThat(Ran.command("backup", "list", "--url", url).succeeded()).contains("2 of 2 cuts");
-        assertThat(Ran.command("backup", "prune", "--url", url, "--keep-days", "1")
+        assertThat(Ran.command("backup", "prune", "--url", url, "--source", source, "--keep-days", "1")
                         .succeeded())
                 .contains("kept 2 cuts");
         assertThat(orphan).doesNotExist();
-        assertThat(Ran.command("backup", "prune", "--url", url, "--keep-days", "0")
+        assertThat(Ran.command("backup", "prune", "--url", url, "--source", source, "--keep-days", "0")
                         .succeeded())
                 .contains("kept 1 cut");
         assertThat(Ran.command("backup", "verify", "--url", url, "--all").succeeded())

@@ -206,12 +206,15 @@ class MishapsBackupIT {
     @RunsIn(Part.BACKUP)
     void pruningContinuesAfterARestoredClusterHasTakenABackup() throws Exception {
         cluster("create").succeeded();
-        offline("prune", "--keep-days", "7").succeeded();
         replaceNode();
         cluster("restore").succeeded();
         cluster("create").succeeded();
+        cluster("create").succeeded();
 
-        assertThat(offline("prune", "--keep-days", "0").succeeded()).contains("Deleted 0 cuts", "kept 2 cuts");
+        assertThat(offline("prune", "--keep-days", "0", "--node", Objects.requireNonNull(node.adminUrl()))
+                        .succeeded())
+                .contains("Deleted 1 cut", "kept 1 cut", "prune it with --source");
+        assertThat(offline("list").succeeded()).contains("3 of 3 cuts");
     }
 
     @Test
@@ -278,8 +281,8 @@ class MishapsBackupIT {
                 Duration.ofSeconds(60),
                 () -> cluster("status").succeeded().contains("is open"));
         assertThat(metric("bytes_total", "get")).isBetween(bytes, bytes + LARGE / 2.0);
-        // A restore writes only the pin of its cut.
-        assertThat(metric("operations_total", "put")).isEqualTo(1);
+        // A restore writes only its lineage and the pin of its cut.
+        assertThat(metric("operations_total", "put")).isEqualTo(2);
         assertThat(metric("errors_total", "unavailable")).isZero();
     }
 

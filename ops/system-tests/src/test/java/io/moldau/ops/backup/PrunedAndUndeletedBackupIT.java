@@ -68,6 +68,7 @@ class PrunedAndUndeletedBackupIT {
     void aRestoreOutlivesThePruneOfItsCut() throws Exception {
         Path piece;
         Instant at;
+        String source;
         try (var node = start("original");
                 Admin admin = admin();
                 var producer = producer(Map.of())) {
@@ -78,6 +79,7 @@ class PrunedAndUndeletedBackupIT {
             run("backup", "create", "-b", servers);
             at = Instant.ofEpochMilli(
                     node.node().metadata().image().backups().backup().getLast().getCutMs());
+            source = node.node().metadata().image().cluster().incarnation().toString();
             piece = files("data").stream()
                     .filter(it -> it.toString().endsWith(".log"))
                     .findAny()
@@ -93,7 +95,7 @@ class PrunedAndUndeletedBackupIT {
                             .output())
                     .contains("wrong checksum");
 
-            assertThat(run("backup", "prune", "--url", url(), "--keep-days", "0"))
+            assertThat(run("backup", "prune", "--url", url(), "--source", source, "--keep-days", "0"))
                     .contains("Deleted 1 cut");
             Files.write(piece, records);
 
@@ -103,7 +105,7 @@ class PrunedAndUndeletedBackupIT {
                     () -> run("backup", "status", "-b", servers).contains("is open"));
             assertThat(stableOffset("orders")).isEqualTo(1);
             Await.until("the pin is deleted", WAIT, () -> {
-                run("backup", "prune", "--url", url(), "--keep-days", "0");
+                run("backup", "prune", "--url", url(), "--source", source, "--keep-days", "0");
                 return !Files.exists(piece);
             });
         }

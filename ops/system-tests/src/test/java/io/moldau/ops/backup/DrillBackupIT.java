@@ -1,0 +1,134 @@
+package io.moldau.ops.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.broker.NodeServices;
+import io.moldau.broker.config.NodeConfig;
+import io.moldau.common.FaultHandler;
+import io.moldau.ops.AdministeredNode;
+import io.moldau.ops.node.NodeProcess;
+import io.moldau.ops.node.Ran;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Production has two cuts, and a drill has restored them from the same store. Each has a prune job.
+@RunsIn({Part.CI, Part.BACKUP})
+class DrillBackupIT {
+    private static final Duration WAIT = Duration.ofSeconds(60);
+
+    @TempDir
+    private Path folder;
+
+    private Site production;
+    private Site drill;
+
+    private record Site(AdministeredNode node, String servers, Path config) {
+        String source() {
+            return node.node().metadata().image().cluster().incarnation().toString();
+        }
+
+        void backup(String command) throws Exception {
+            Ran.command("backup", command, "-b", servers).succeeded();
+        }
+    }
+
+    @BeforeEach
+    void restoreIntoADrill() throws Exception {
+        production = start("production");
+        Ran.command("topics", "create", "orders", "-b", production.servers()).succeeded();
+        production.backup("create");
+        production.backup("create");
+        drill = start("drill");
+        drill.backup("restore");
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        drill.node().close();
+        production.node().close();
+    }
+
+    @Test
+    void theDrillsJobLeavesProductionAloneBeforeItsFirstCut() throws Exception {
+        String anonymous = prune(0, "--url", url()).output();
+        prune(0, "--config", drill.config().toString());
+
+        assertThat(cuts(production)).isEqualTo(2);
+        assertThat(anonymous).contains("Nothing was pruned", "--node", drill.source());
+        assertThat(prune(7, "--url", url()).succeeded()).contains("kept 2 cuts");
+    }
+
+    @Test
+    void eachJobPrunesOnlyItsOwnCluster() throws Exception {
+        drill.backup("create");
+        drill.backup("create");
+
+        prune(0, "--config", drill.config().toString()).succeeded();
+        assertThat(cuts(drill)).isEqualTo(1);
+        assertThat(cuts(production)).isEqualTo(2);
+
+        drill.backup("create");
+        prune(
+                        0,
+                        "--url",
+                        url(),
+                        "--node",
+                        Objects.requireNonNull(production.node().adminUrl()))
+                .succeeded();
+        assertThat(cuts(production)).isEqualTo(1);
+        assertThat(cuts(drill)).isEqualTo(2);
+
+        String stopped = "http://127.0.0.1:" + NodeProcess.freePort();
+        assertThat(prune(0, "--config", drill.config().toString(), "--node", stopped)
+                        .output())
+                .contains("does not report");
+        assertThat(cuts(drill)).isEqualTo(2);
+    }
+
+    private static Ran prune(int days, String... options) throws Exception {
+        return Ran.command(Stream.concat(Stream.of("backup", "prune", "--keep-days", "" + days), Stream.of(options))
+                .toArray(String[]::new));
+    }
+
+    private long cuts(Site site) throws Exception {
+        try (Stream<Path> cuts = Files.list(folder.resolve("store/cuts").resolve(site.source()))) {
+            return cuts.count();
+        }
+    }
+
+    private String url() {
+        return "file:" + folder.resolve("store");
+    }
+
+    private Site start(String name) throws Exception {
+        String servers = "127.0.0.1:" + NodeProcess.freePort();
+        var settings = Map.of(
+                "listeners",
+                "PLAINTEXT://" + servers,
+                "admin.listener",
+                "http://127.0.0.1:0",
+                "log.dirs",
+                folder.resolve(name).toString(),
+                "moldau.backup.url",
+                url());
+        Path config = Files.write(
+                folder.resolve(name + ".properties"),
+                settings.entrySet().stream().map(Object::toString).toList());
+        var node = AdministeredNode.start(
+                NodeConfig.fromProperties(settings),
+                NodeServices.real().withFaults(new FaultHandler.Recording()),
+                "test");
+        node.node().awaitReady(WAIT);
+        return new Site(node, servers, config);
+    }
+}
