@@ -28,8 +28,6 @@ public record BackupPruning(BackupStore store, String source, int maxObjects) {
     private static final int MAX_UNFINISHED_UPLOADS = 10_000;
     /// A run rewrites its checkpoint far more often. One that finds it deleted gives up.
     private static final long ABANDONED_MS = TimeUnit.DAYS.toMillis(1);
-    /// A pin is written once, so this is the longest restore that it protects.
-    private static final long ABANDONED_RESTORE_MS = TimeUnit.DAYS.toMillis(7);
 
     public record Result(int cuts, int keptCuts, int objects, long bytes) {}
 
@@ -66,7 +64,7 @@ public record BackupPruning(BackupStore store, String source, int maxObjects) {
         int deleted = 0;
         long bytes = 0;
         for (ListedRange range = first.isWholeListing() ? first : list(""); range != null; range = next(range)) {
-            removeNeeded(range, unfinished, nowMs);
+            removeNeeded(range, unfinished);
             objects.delete(List.copyOf(range.sizes().keySet()));
             deleted += range.sizes().size();
             bytes += range.sizes().values().stream().mapToLong(Long::longValue).sum();
@@ -112,7 +110,7 @@ public record BackupPruning(BackupStore store, String source, int maxObjects) {
     }
 
     /// Leaves in `range` and `unfinished` only what nothing needs.
-    private void removeNeeded(ListedRange range, Set<String> unfinished, long nowMs) throws StoreException {
+    private void removeNeeded(ListedRange range, Set<String> unfinished) throws StoreException {
         ObjectStore objects = store.objects();
         var pages = new VisitedPages();
         for (CutName running : store.names(BackupStore.RUNNING, source + "/")) {
@@ -120,13 +118,8 @@ public record BackupPruning(BackupStore store, String source, int maxObjects) {
             range.sizes().keySet().removeIf(key -> key.contains(running.run()));
             unfinished.removeIf(key -> key.contains(running.run()));
         }
-        objects.forEach(own(BackupStore.RESTORING), pin -> {
-            if (nowMs - pin.modifiedMs() > ABANDONED_RESTORE_MS) {
-                objects.delete(List.of(pin.key()));
-            } else {
-                keepPinned(pin.key(), pages, range);
-            }
-        });
+        // No age shows that a restore was abandoned: it may be slow, or wait for a broker.
+        objects.forEach(own(BackupStore.RESTORING), pin -> keepPinned(pin.key(), pages, range));
         for (CutName cut : cuts().reversed()) {
             keep(store.read(cut), pages, range);
         }

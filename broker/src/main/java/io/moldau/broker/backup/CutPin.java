@@ -52,7 +52,7 @@ public record CutPin(BackupStore store, CutName name, String restorer) {
         try {
             store.objects().delete(List.of(key()));
         } catch (StoreException e) {
-            LOG.warn("Cannot delete the pin of the cut, which prune does after a week: {}", e.getMessage());
+            LOG.warn("Cannot delete '{}', and prune keeps its records until you do: {}", key(), e.getMessage());
         }
     }
 }

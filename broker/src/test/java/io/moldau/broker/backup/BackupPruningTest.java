@@ -138,14 +138,15 @@ class BackupPruningTest {
     }
 
     @Test
-    void anAbandonedRestoreKeepsItsCutForAWeek() throws Exception {
-        pinOfAnOldCut();
-        long weekMs = Duration.ofDays(7).toMillis();
+    void aRestoreKeepsItsCutHoweverLongItTakes() throws Exception {
+        CutPin pin = pinOfAnOldCut();
+        SavedCut cut = pin.read();
 
-        assertThat(new BackupPruning(store, SOURCE).prune(9, weekMs).objects()).isZero();
-        assertThat(new BackupPruning(store, SOURCE).prune(9, weekMs + 1).objects())
-                .isEqualTo(2);
-        assertThat(objects.keys()).noneMatch(key -> key.startsWith(BackupStore.RESTORING));
+        assertThat(new BackupPruning(store, SOURCE)
+                        .prune(9, Duration.ofDays(365).toMillis())
+                        .objects())
+                .isZero();
+        assertThat(pin.read()).isEqualTo(cut);
     }
 
     @Test

@@ -302,7 +302,13 @@ abstract class BackupStoreCommand implements Callable<Integer> {
                 }
                 chosen = owned.get();
             }
+            store.objects().forEach(BackupStore.RESTORING + chosen + "/", this::notePin);
             return new BackupPruning(store, chosen).prune(sinceMs, nowMs);
+        }
+
+        private void notePin(ObjectStore.Entry pin) {
+            context.note("A restore that began at " + Words.instant(pin.modifiedMs())
+                    + " keeps the records of its cut. If it was abandoned, delete '" + pin.key() + "'.");
         }
     }
 }

@@ -96,7 +96,7 @@ class PrunedAndUndeletedBackupIT {
                     .contains("wrong checksum");
 
             assertThat(run("backup", "prune", "--url", url(), "--source", source, "--keep-days", "0"))
-                    .contains("Deleted 1 cut");
+                    .contains("Deleted 1 cut", "If it was abandoned, delete 'restoring/" + source);
             Files.write(piece, records);
 
             Await.until(
