@@ -728,6 +728,15 @@ groups:
           summary: "{{ $labels.instance }} reports that the newest backup is overdue"
           description: "The newest cut is an hour older than two intervals. See `moldau backup status`."
           runbook_url: "ops/docs/operations.md#moldaubackupold"
+      - alert: MoldauBackupStalled
+        expr: "moldau_hazards{kind=\"backup_stalled\"} > 0"
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} reports that the cluster lacks a current backup"
+          description: "Backups fail, do not start, or take too long. `moldau doctor` has the cause and the remedy."
+          runbook_url: "ops/docs/operations.md#moldaubackupstalled"
       - alert: MoldauRestoreUnfinished
         expr: "moldau_backup_restore_unfinished > 0"
         for: 5m

@@ -1738,6 +1738,28 @@ tests:
               description: "The newest cut is an hour older than two intervals. See `moldau backup status`."
               runbook_url: "ops/docs/operations.md#moldaubackupold"
   - interval: 30s
+    name: MoldauBackupStalled
+    input_series:
+      - series: "moldau_hazards{kind=\"backup_stalled\",instance=\"a:9644\"}"
+        values: "0x4 1x20"
+      - series: "moldau_hazards{kind=\"backup_stalled\",instance=\"b:9644\"}"
+        values: "0x24"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauBackupStalled
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauBackupStalled
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              kind: "backup_stalled"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 reports that the cluster lacks a current backup"
+              description: "Backups fail, do not start, or take too long. `moldau doctor` has the cause and the remedy."
+              runbook_url: "ops/docs/operations.md#moldaubackupstalled"
+  - interval: 30s
     name: MoldauRestoreUnfinished
     input_series:
       - series: "moldau_backup_restore_unfinished{instance=\"a:9644\"}"

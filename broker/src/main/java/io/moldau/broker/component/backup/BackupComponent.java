@@ -11,6 +11,7 @@ import io.moldau.broker.peer.BrokerLinks;
 import io.moldau.broker.replica.PartitionRegistry;
 import io.moldau.common.MoldauVersion;
 import io.moldau.common.Uuid;
+import io.moldau.common.hazard.Hazard;
 import io.moldau.log.dir.LogCleaner;
 import io.moldau.log.store.ObjectStore;
 import io.moldau.metadata.controller.op.RestoreCalls;
@@ -45,6 +46,7 @@ public final class BackupComponent implements Component, MetadataPublisher {
     private final PartitionRegistry partitions;
     private final BackupContext context;
     private final CutService cuts;
+    private final BackupWatch watch;
     private final AtomicBoolean busy = new AtomicBoolean();
     private volatile long endedMs;
 
@@ -72,6 +74,7 @@ public final class BackupComponent implements Component, MetadataPublisher {
         Executor threads = store.isPresent() ? node.tasks().pool("backup", 3) : node.background();
         var steps = node.closings().opened("backups", new Steps(threads, node.time(), node.timer()));
         this.context = new BackupContext(node, store.map(BackupStore::new), steps, links, brokerEpoch);
+        this.watch = new BackupWatch(store.isPresent());
         this.cuts = new CutService(node, partitions, cleaner, transactions, steps);
     }
 
@@ -87,7 +90,10 @@ public final class BackupComponent implements Component, MetadataPublisher {
     @Override
     public void start() {
         if (context.configuredStore().isPresent()) {
-            node.tasks().every(1_000, "schedule of backups", this::look);
+            node.tasks().every(1_000, "schedule of backups", () -> {
+                updateHazard();
+                look();
+            });
         }
     }
 
@@ -99,9 +105,20 @@ public final class BackupComponent implements Component, MetadataPublisher {
     @Override
     public void onMetadataUpdate(MetadataDelta delta, MetadataImage newImage, LoaderManifest manifest) {
         appliedPhase = newImage.backups().restore().getPhase();
+        updateHazard();
         if (!newImage.backups().equals(BackupState.NONE)) {
             look();
         }
+    }
+
+    /// On every broker, because the one in charge may be the one that lacks the settings.
+    private synchronized void updateHazard() {
+        MetadataImage image = node.image();
+        boolean hasData = !image.topics().topics().isEmpty() && !image.backups().isRestoring();
+        watch.hazard(image.backups().backup(), hasData, intervalMs(image), context.nowMs())
+                .ifPresentOrElse(
+                        text -> node.hazards().raise(Hazard.BACKUP_STALLED, "", text),
+                        () -> node.hazards().clear(Hazard.BACKUP_STALLED, ""));
     }
 
     private void look() {

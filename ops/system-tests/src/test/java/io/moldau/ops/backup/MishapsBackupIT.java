@@ -90,6 +90,24 @@ class MishapsBackupIT {
     }
 
     @Test
+    void doctorNamesAFailedBackupUntilOneSucceeds() throws Exception {
+        Path away = Files.move(store(), folder.resolve("away"));
+        cluster("create");
+        Await.until("doctor has the cause", Duration.ofSeconds(60), () -> doctor().contains("does not find the cut"));
+        assertThat(doctor()).contains("moldau backup create");
+        assertThat(node.hazards().blocksReadiness()).isFalse();
+
+        Files.move(away, store());
+        cluster("create").succeeded();
+        Await.until("doctor is silent", Duration.ofSeconds(60), () -> !doctor().contains("moldau backup"));
+    }
+
+    private String doctor() throws Exception {
+        return Ran.command("doctor", "-b", servers, "--node", Objects.requireNonNull(node.adminUrl()))
+                .output();
+    }
+
+    @Test
     @RunsIn(Part.BACKUP)
     void aBackupThatFindsACorruptBatchMakesTheLeaderVerifyIt() throws Exception {
         for (int i = 1; i <= 4; i++) {

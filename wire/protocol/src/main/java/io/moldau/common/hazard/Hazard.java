@@ -61,7 +61,9 @@ public enum Hazard {
     /// Corrupt records are not repaired, so fetches of them fail.
     CORRUPT_RECORDS(false),
     /// A transaction outlasts its longest timeout, so `read_committed` consumers wait.
-    HANGING_TRANSACTION(false);
+    HANGING_TRANSACTION(false),
+    /// The last backup failed, or the cluster lacks a backup that it should have.
+    BACKUP_STALLED(false);
 
     /// A node describes each raised hazard as a read-only broker setting, `moldau.hazard.KIND.N`, so that a client
     /// finds the hazards of all brokers without knowing their admin listeners.
