@@ -43,6 +43,7 @@ import io.moldau.broker.request.RequestRouter;
 import io.moldau.broker.share.ShareGroupState;
 import io.moldau.common.Endpoint;
 import io.moldau.common.MoldauVersion;
+import io.moldau.log.dir.LogDirState;
 import io.moldau.log.dir.LogDirs;
 import io.moldau.log.dir.LogRecovery;
 import io.moldau.metadata.image.publisher.MetadataPublisher;
@@ -126,7 +127,14 @@ public final class BrokerAssembly {
                 new TelemetryComponent(node, meters.clients()),
                 new SilenceComponent(node, replicas.partitions().peerActivity(), epoch),
                 new LoadComponent(node, logs, replicas.partitions(), epoch),
-                new TierComponent(node, stores.tier(), replicas.partitions(), holds, epoch, base.seen()::position),
+                new TierComponent(
+                        node,
+                        stores.tier(),
+                        logs.directories().stream().map(LogDirState::path).toList(),
+                        replicas.partitions(),
+                        holds,
+                        epoch,
+                        base.seen()::position),
                 backup,
                 new TrashComponent(node, logs),
                 new MaintenanceComponent(node, logs, holds),

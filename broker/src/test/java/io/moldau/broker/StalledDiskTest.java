@@ -15,6 +15,7 @@ import io.moldau.testing.RunsIn;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,7 +38,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Writes hang in one of the two log directories of broker 2.
+/// Writes or reads hang in one of the two log directories of broker 2.
 @RunsIn(Part.CI)
 class StalledDiskTest {
     /// Each has partition 0 on the disk that hangs, and partition 1 on the other.
@@ -50,6 +51,7 @@ class StalledDiskTest {
 
     private final Set<String> waitingThreads = ConcurrentHashMap.newKeySet();
     private volatile CountDownLatch gate = new CountDownLatch(0);
+    private volatile String hangingCall = "write";
 
     @TempDir
     private Path data;
@@ -112,6 +114,33 @@ class StalledDiskTest {
         }
     }
 
+    @Test
+    void theOtherDirectoryIsTieredWhileAnUploadHangs() throws Exception {
+        try (var cluster = start();
+                var admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
+                var producer = producer(cluster)) {
+            for (String name : List.of("sick", "healthy")) {
+                cluster.node(2).logDirs().prefer(new TopicPartition(name, 0), data.resolve(name));
+                var topic = new NewTopic(name, Map.of(0, List.of(2)))
+                        .configs(Map.of("remote.storage.enable", "true", "local.retention.ms", "1"));
+                admin.createTopics(List.of(topic)).all().get();
+            }
+            hangingCall = "read";
+            gate = new CountDownLatch(1);
+            try {
+                send(producer, "sick", 0).get(1, TimeUnit.MINUTES);
+                Await.until(
+                        "an upload that hangs", () -> waitingThreads.stream().anyMatch(it -> it.contains("tier")));
+
+                send(producer, "healthy", 0).get(1, TimeUnit.MINUTES);
+                Await.until("the other upload", () -> log(cluster, "healthy").logStartOffset() == 1);
+            } finally {
+                gate.countDown();
+            }
+            Await.until("the first upload", () -> log(cluster, "sick").logStartOffset() == 1);
+        }
+    }
+
     /// The removal of partition 0 has to wait, and must hold up neither that of partition 1 nor the metadata.
     private static void assertThatTopicsCanBeReplaced(TestCluster cluster) throws Exception {
         try (var admin = Admin.create(Map.of("bootstrap.servers", cluster.address(1, "PLAINTEXT")))) {
@@ -165,8 +194,13 @@ class StalledDiskTest {
                 .set(2, "log.dirs", directories.getFirst() + "," + directories.getLast())
                 .set(2, "log.retention.check.interval.ms", "500")
                 .set(2, "log.cleaner.backoff.ms", "100")
-                .storage(2, hanging(LogStorage.class, new NioLogStorage()))
-                .start();
+                .storage(2, hanging(LogStorage.class, new NioLogStorage()));
+        for (int id = 1; id <= 2; id++) {
+            cluster.set(id, "remote.log.storage.system.enable", "true")
+                    .set(id, "moldau.store.url", "file:" + Files.createDirectories(data.resolve("store")))
+                    .set(id, "remote.log.manager.task.interval.ms", "100");
+        }
+        cluster.start();
         var topics = new ArrayList<NewTopic>();
         TOPICS.forEach((name, replicas) -> {
             var assignment = new HashMap<Integer, List<Integer>>();
@@ -189,7 +223,7 @@ class StalledDiskTest {
                 return InvocationHandler.invokeDefault(proxy, method, arguments);
             }
             if (real instanceof LogFile file
-                    && method.getName().equals("write")
+                    && method.getName().equals(hangingCall)
                     && file.path().startsWith(data.resolve("sick"))
                     && gate.getCount() > 0) {
                 waitingThreads.add(Thread.currentThread().getName());

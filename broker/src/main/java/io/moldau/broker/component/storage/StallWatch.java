@@ -88,7 +88,7 @@ public final class StallWatch implements AutoCloseable {
                         ? "A write, read or file operation in " + directory + " has not returned for " + BLOCKED_SECONDS
                         : "An fsync or deletion in " + directory + " has not returned for " + SLOW_SECONDS)
                 + " s. Other in-sync replicas take over its leaders, and partitions without one can be unavailable."
-                + " Backups can fail, and tiering can pause on this whole broker. Check the disk and the kernel"
+                + " Backups can fail. Check the disk and the kernel"
                 + " log. The directory is used again when the disk responds. If it does not, stop the broker and repair"
                 + " the disk. Do not start without this directory while it has the metadata log or a partition's only"
                 + " replica: such a partition would restart empty.";

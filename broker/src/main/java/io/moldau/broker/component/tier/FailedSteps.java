@@ -2,17 +2,17 @@ package io.moldau.broker.component.tier;
 
 import io.moldau.log.store.StoreException;
 
-/// The steps of one tier leader that have failed in a row. For one thread.
+/// The steps of one tier leader that have failed in a row. One thread writes, any may read.
 final class FailedSteps {
     /// A single failed request is usual for an object store.
     private static final int STALLED_AT = 3;
 
-    private int count;
-    private String lastCause = "";
+    private volatile int count;
+    private volatile String lastCause = "";
 
     void add(Exception failure) {
-        count = Math.min(count + 1, STALLED_AT);
         lastCause = describe(failure);
+        count = Math.min(count + 1, STALLED_AT);
     }
 
     /// `/ready` needs no login, and a store's own error text can name accounts.

@@ -5,6 +5,7 @@ import io.moldau.broker.component.MetricValues;
 import io.moldau.broker.component.NodeContext;
 import io.moldau.broker.component.Publishers;
 import io.moldau.broker.config.TieredStorageKeys;
+import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.PartitionRegistry;
 import io.moldau.broker.task.Worker;
 import io.moldau.common.hazard.Hazard;
@@ -14,8 +15,12 @@ import io.moldau.log.store.ObjectStore;
 import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.MetadataPosition;
+import io.moldau.metadata.image.TierPointer;
 import io.moldau.metadata.image.loader.LoaderManifest;
 import io.moldau.metadata.image.publisher.MetadataPublisher;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -24,19 +29,22 @@ import org.jspecify.annotations.Nullable;
 /// Tiered storage on a broker. Without a store it does nothing, and tiered topics keep all their segments here.
 public final class TierComponent implements Component {
     private final NodeContext node;
-    private final @Nullable TierTask task;
-    private volatile @Nullable Worker worker;
+    private final List<Path> directories;
+    private final TierTask.@Nullable Shared shared;
+    private volatile List<Worker> workers = List.of();
 
     public TierComponent(
             NodeContext node,
             Optional<ObjectStore> store,
+            List<Path> directories,
             PartitionRegistry partitions,
             RemovalGate gate,
             LongSupplier brokerEpoch,
             Supplier<MetadataPosition> seen) {
         this.node = node;
+        this.directories = directories;
         if (store.isEmpty() || !node.config().get(TieredStorageKeys.SYSTEM_ENABLE)) {
-            this.task = null;
+            this.shared = null;
             return;
         }
         var tiers = new TierStore(node, store.get(), brokerEpoch);
@@ -47,7 +55,14 @@ public final class TierComponent implements Component {
                 node.tasks().pool("tier-read", node.config().get(TieredStorageKeys.READER_THREADS)),
                 node.time()));
         var ownership = new TierOwnership(store.get(), node::image, seen, node.hazards(), node.time());
-        this.task = new TierTask(node, tiers, ownership, partitions, gate);
+        this.shared = new TierTask.Shared(
+                tiers,
+                ownership,
+                new StoreUpkeep(node, tiers, ownership),
+                new TierLeaders(node.hazards()),
+                new UploadQuota(),
+                partitions,
+                gate);
     }
 
     @Override
@@ -60,17 +75,16 @@ public final class TierComponent implements Component {
 
             @Override
             public void onMetadataUpdate(MetadataDelta delta, MetadataImage image, LoaderManifest manifest) {
-                Worker running = worker;
-                if (task == null && !image.tiers().topics().isEmpty()) {
+                if (shared == null && !image.tiers().topics().isEmpty()) {
                     node.hazards()
                             .raise(
                                     Hazard.TIER_STORE_UNUSABLE,
                                     "",
                                     "Topics use tiered storage, and this broker cannot read it. Set remote.log.storage.system.enable=true and moldau.store.url as on the other brokers.");
-                } else if (task == null) {
+                } else if (shared == null) {
                     node.hazards().clear(Hazard.TIER_STORE_UNUSABLE, "");
-                } else if (running != null && (!delta.topicsDelta().isEmpty() || delta.tiersChanged())) {
-                    running.wake();
+                } else if (!delta.topicsDelta().isEmpty() || delta.tiersChanged()) {
+                    workers.forEach(Worker::wake);
                 }
             }
         });
@@ -78,15 +92,43 @@ public final class TierComponent implements Component {
 
     @Override
     public void start() {
-        if (task != null) {
-            worker = node.closings().opened("tiered storage", node.tasks().start("tier", "tiered storage", task));
+        if (shared == null) {
+            return;
         }
+        List<Worker> started = new ArrayList<>();
+        for (Path directory : directories) {
+            String name = started.isEmpty() ? "tier" : "tier-" + started.size();
+            Worker worker = node.tasks().start(name, "tiered storage", new TierTask(node, shared, directory));
+            started.add(node.closings().opened("tiered storage", worker));
+        }
+        workers = List.copyOf(started);
     }
 
     @Override
     public void report(MetricValues metrics) {
-        if (task != null) {
-            task.report(metrics);
+        if (shared == null) {
+            return;
         }
+        TierStore tiers = shared.tiers();
+        long bytes = 0;
+        long lag = 0;
+        for (Partition partition : shared.partitions().onlinePartitions()) {
+            if (partition.settings().tier().enabled() && partition.isLeader()) {
+                TierPointer tier = partition.tier().pointer();
+                bytes += tier.bytes();
+                if (partition.settings().tier().copying()) {
+                    lag += Math.max(
+                            0,
+                            partition.log().view().activeSegmentBaseOffset()
+                                    - Math.max(tier.endOffset(), partition.logStartOffset()));
+                }
+            }
+        }
+        metrics.add("moldau_tier_bytes", (double) bytes);
+        metrics.add("moldau_tier_upload_lag_records", (double) lag);
+        metrics.add("moldau_tier_uploaded_bytes_total", tiers.uploadedBytes.doubleValue());
+        metrics.add("moldau_tier_downloaded_bytes_total", tiers.downloadedBytes.doubleValue());
+        metrics.add("moldau_tier_task_errors_total", tiers.taskErrors.doubleValue());
+        metrics.add("moldau_tier_read_errors_total", tiers.readErrors.doubleValue());
     }
 }

@@ -37,7 +37,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// What the leader of one partition does for its tier in one leader epoch: uploads, retention and the deletion of
-/// objects. Owned by [TierTask].
+/// objects. Owned by the [TierTask] that has claimed the partition.
 final class TierLeader {
     private static final Logger LOG = LoggerFactory.getLogger(TierLeader.class);
     static final int CHUNK_BYTES = 1 << 20;

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 
 /// Keeps a copy of the cluster from deleting the original's objects. Metadata can be copied, so it alone does not
 /// authorize a deletion. Brokers write their metadata position to the store, as the name of an empty object, and delete
-/// only while their metadata contains all of those. Owned by [TierTask].
+/// only while their metadata contains all of those. Thread-safe.
 final class TierOwnership {
     /// Another broker of this cluster can be a term ahead, but not for so long while the controllers are reachable.
     private static final long LAG_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -75,7 +75,7 @@ final class TierOwnership {
                 : Relation.FOREIGN;
     }
 
-    boolean mayDelete() {
+    synchronized boolean mayDelete() {
         MetadataImage now = image.get();
         return checked
                 && !now.isRecoveryUnfinished()
@@ -83,7 +83,7 @@ final class TierOwnership {
     }
 
     /// Writes this node's position if it has changed. Also beside a copy, which has to notice the original.
-    void announce() throws StoreException {
+    synchronized void announce() throws StoreException {
         MetadataPosition own = seen.get();
         boolean waits = deletionFailed
                 && own.activationId().equals(announced.activationId())
@@ -104,7 +104,7 @@ final class TierOwnership {
     }
 
     /// Compares the store's positions with the metadata, announces this node's, and deletes those before it.
-    void check() throws StoreException {
+    synchronized void check() throws StoreException {
         checked = false;
         long now = time.nanoseconds();
         MetadataPosition own = seen.get();

@@ -29,6 +29,7 @@ public final class TierStore {
     final LongAdder uploadedBytes = new LongAdder();
     final LongAdder downloadedBytes = new LongAdder();
     final LongAdder readErrors = new LongAdder();
+    final LongAdder taskErrors = new LongAdder();
     private final NodeContext node;
     private final ObjectStore objects;
     private final LongSupplier brokerEpoch;

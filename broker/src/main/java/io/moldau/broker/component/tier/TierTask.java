@@ -1,6 +1,5 @@
 package io.moldau.broker.component.tier;
 
-import io.moldau.broker.component.MetricValues;
 import io.moldau.broker.component.NodeContext;
 import io.moldau.broker.config.LogKeys;
 import io.moldau.broker.config.TierSettings;
@@ -10,72 +9,71 @@ import io.moldau.broker.replica.PartitionRegistry;
 import io.moldau.broker.task.Task;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
-import io.moldau.common.Uuid;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.log.RemovalGate;
 import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.storage.StorageException;
-import io.moldau.log.store.ObjectStore;
 import io.moldau.log.store.StoreException;
-import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TierPointer;
-import io.moldau.metadata.message.CommitTierRequest;
-import io.moldau.metadata.record.MetadataRecords;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The background work of tiered storage on a broker. A round checks the store's marker and then visits each tiered
-/// replica, one in each step.
-public final class TierTask implements Task {
+/// The background work of tiered storage in one log directory, so that a disk that hangs stops no other's uploads. A
+/// round checks the store's marker and then visits each tiered replica, one in each step. Owned by its worker.
+final class TierTask implements Task {
     private static final Logger LOG = LoggerFactory.getLogger(TierTask.class);
     private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /// What the tasks of a broker have in common. All of it is thread-safe.
+    record Shared(
+            TierStore tiers,
+            TierOwnership ownership,
+            StoreUpkeep upkeep,
+            TierLeaders leaders,
+            UploadQuota quota,
+            PartitionRegistry partitions,
+            RemovalGate gate) {}
+
     private final NodeContext node;
+    private final Path directory;
     private final TierStore tiers;
     private final TierOwnership ownership;
+    private final StoreUpkeep upkeep;
+    private final TierLeaders leaders;
+    private final UploadQuota quota;
     private final PartitionRegistry partitions;
     private final RemovalGate gate;
     private final long intervalNanos;
     private final long deleteDelayMs;
-    private final Deque<Partition> round = new ArrayDeque<>();
-    private final Map<Partition, TierLeader> leaders = new LinkedHashMap<>();
-    private final LongAdder errors = new LongAdder();
-    private final UploadQuota quota = new UploadQuota();
     private final long rollIntervalNanos;
+    private final Deque<Partition> round = new ArrayDeque<>();
 
     /// A round begins after it, so that partitions take turns under the quota.
     private @Nullable Partition lastUploader;
 
-    private @Nullable Uuid proposedStoreId;
     private boolean busy;
-    private long checkedNanos;
 
-    TierTask(
-            NodeContext node,
-            TierStore tiers,
-            TierOwnership ownership,
-            PartitionRegistry partitions,
-            RemovalGate gate) {
+    TierTask(NodeContext node, Shared shared, Path directory) {
         this.node = node;
-        this.tiers = tiers;
-        this.ownership = ownership;
-        this.partitions = partitions;
-        this.gate = gate;
+        this.directory = directory;
+        this.tiers = shared.tiers();
+        this.ownership = shared.ownership();
+        this.upkeep = shared.upkeep();
+        this.leaders = shared.leaders();
+        this.quota = shared.quota();
+        this.partitions = shared.partitions();
+        this.gate = shared.gate();
         this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(node.config().get(TieredStorageKeys.TASK_INTERVAL_MS));
-        this.checkedNanos = node.time().nanoseconds() - intervalNanos;
         this.rollIntervalNanos =
                 TimeUnit.MILLISECONDS.toNanos(node.config().get(LogKeys.LOG_RETENTION_CHECK_INTERVAL_MS));
         this.deleteDelayMs = node.config().get(TieredStorageKeys.DELETE_DELAY_MS);
@@ -89,8 +87,12 @@ public final class TierTask implements Task {
             if (partition == null) {
                 busy = false;
                 beginRound();
-            } else if (!partition.isRetired()) {
-                visit(partition);
+            } else if (!partition.isRetired() && leaders.claim(partition)) {
+                try {
+                    visit(partition);
+                } finally {
+                    leaders.release(partition);
+                }
             }
         } catch (StoreException | IOException | ApiException | StorageException e) {
             failed(partition, e);
@@ -113,121 +115,31 @@ public final class TierTask implements Task {
 
     private void beginRound() throws StoreException {
         MetadataImage image = node.image();
-        leaders.keySet().removeIf(it -> it.isRetired() || !it.isLeader());
         List<Partition> tiered = partitions.onlinePartitions().stream()
                 .filter(it -> it.settings().tier().enabled()
                         || !it.settings().tier().pointers().isEmpty())
                 .toList();
-        reportStalled(tiered);
+        leaders.refresh(tiered);
         if (tiered.isEmpty() && image.tiers().removed().isEmpty()) {
             node.hazards().clear(Hazard.TIER_STORE_UNUSABLE, "");
             node.hazards().clear(Hazard.TIER_STORE_SHARED, "");
             return;
         }
-        // Before the store is needed: while it is down, DeleteRecords is what frees disk space.
-        tiered.forEach(this::releaseDeleted);
-        Uuid storeId = image.tiers().storeId();
-        if (storeId.equals(Uuid.ZERO)) {
-            proposedStoreId =
-                    proposedStoreId == null ? Uuid.random(node.platform().random()) : proposedStoreId;
-            logFailure(tiers.found(proposedStoreId));
+        List<Partition> local = tiered.stream()
+                .filter(it -> it.log().logDir().equals(directory))
+                .toList();
+        if (local.isEmpty() && image.tiers().removed().isEmpty()) {
             return;
         }
-        try {
-            tiers.checkMarker(storeId);
-        } catch (StoreException e) {
-            node.hazards()
-                    .raise(
-                            Hazard.TIER_STORE_UNUSABLE,
-                            "",
-                            "This broker cannot read the marker of the cluster's tiered storage in "
-                                    + tiers.objects().location() + " (" + e.kind()
-                                    + "), so it uploads nothing and keeps its local segments. "
-                                    + TierMarker.remedy(image.tiers(), e.kind()));
-            throw e;
+        // Before the store is needed: while it is down, DeleteRecords is what frees disk space.
+        local.forEach(this::releaseDeleted);
+        if (!upkeep.checkMarker()) {
+            return;
         }
-        node.hazards().clear(Hazard.TIER_STORE_UNUSABLE, "");
-        var ordered = new ArrayList<>(tiered);
+        var ordered = new ArrayList<>(local);
         Collections.rotate(ordered, -1 - ordered.indexOf(lastUploader));
         round.addAll(ordered);
-        checkOwnership();
-        if (proposedStoreId != null && !proposedStoreId.equals(storeId)) {
-            tiers.objects().delete(List.of(TierNames.marker(proposedStoreId)));
-        }
-        proposedStoreId = null;
-        if (ownership.mayDelete() && isPurger(image)) {
-            for (Uuid topicId : image.tiers().removed()) {
-                purge(storeId, topicId);
-            }
-        }
-    }
-
-    private void reportStalled(List<Partition> tiered) {
-        List<String> stalled = new ArrayList<>();
-        for (Partition partition : tiered) {
-            TierLeader leader = leaders.get(partition);
-            if (partition.tier().isElectionBlocked()) {
-                stalled.add(partition.topicPartition() + " is offline, because its replica must start at the tier's"
-                        + " end and cannot read it. Restore the object that the log names, or elect another replica.");
-            } else if (leader != null && leader.failedSteps.isStalled()) {
-                stalled.add(partition.topicPartition() + ": " + leader.failedSteps.lastCause());
-            }
-        }
-        if (stalled.isEmpty()) {
-            node.hazards().clear(Hazard.TIER_STALLED, "");
-            return;
-        }
-        node.hazards()
-                .raise(
-                        Hazard.TIER_STALLED,
-                        "",
-                        "Tiered storage keeps failing for " + stalled.size() + " of this broker's partitions, so they"
-                                + " upload nothing. The broker retries, and its log has the cause for each partition. "
-                                + Collections.min(stalled));
-    }
-
-    /// Once in an interval: every commit in the cluster begins a round on every broker.
-    private void checkOwnership() throws StoreException {
-        long now = node.time().nanoseconds();
-        if (now - checkedNanos >= intervalNanos) {
-            try {
-                ownership.check();
-            } finally {
-                checkedNanos = node.time().nanoseconds();
-            }
-        }
-    }
-
-    private boolean isPurger(MetadataImage image) {
-        return image.cluster().brokers().stream()
-                        .filter(it -> !it.fenced())
-                        .mapToInt(BrokerRegistration::id)
-                        .min()
-                        .orElse(-1)
-                == node.nodeId();
-    }
-
-    /// Deletes one page of a deleted topic's objects.
-    private void purge(Uuid storeId, Uuid topicId) throws StoreException {
-        String prefix = TierNames.topic(storeId, topicId);
-        List<String> keys = tiers.objects().list(prefix, "", ObjectStore.MAX_KEYS).stream()
-                .map(ObjectStore.Entry::key)
-                .toList();
-        if (keys.isEmpty()) {
-            tiers.objects().abortUploads(prefix, _ -> true);
-            logFailure(tiers.commit(CommitTierRequest.newBuilder().setPurgedTopic(MetadataRecords.id(topicId))));
-        } else {
-            tiers.objects().delete(keys);
-            busy |= keys.size() == ObjectStore.MAX_KEYS;
-        }
-    }
-
-    private static void logFailure(CompletableFuture<?> commit) {
-        var _ = commit.whenComplete((_, failure) -> {
-            if (failure != null) {
-                LOG.info("A tier commit failed and will be retried: {}", failure.toString());
-            }
-        });
+        busy = upkeep.run();
     }
 
     private void visit(Partition partition) throws StoreException, IOException {
@@ -285,7 +197,7 @@ public final class TierTask implements Task {
     }
 
     private void failed(@Nullable Partition partition, Exception e) {
-        errors.increment();
+        tiers.taskErrors.increment();
         LOG.warn(
                 "Tiered storage work failed and will be retried partition={}: {}",
                 partition == null ? "none" : partition.topicPartition(),
@@ -318,29 +230,5 @@ public final class TierTask implements Task {
             return LocalSegments.expiredBelow(settings.local(), segments, log.lastStableOffset(), nowMs)
                     == log.logEndOffset();
         }
-    }
-
-    /// Any thread.
-    public void report(MetricValues metrics) {
-        long bytes = 0;
-        long lag = 0;
-        for (Partition partition : partitions.onlinePartitions()) {
-            if (partition.settings().tier().enabled() && partition.isLeader()) {
-                TierPointer tier = partition.tier().pointer();
-                bytes += tier.bytes();
-                if (partition.settings().tier().copying()) {
-                    lag += Math.max(
-                            0,
-                            partition.log().view().activeSegmentBaseOffset()
-                                    - Math.max(tier.endOffset(), partition.logStartOffset()));
-                }
-            }
-        }
-        metrics.add("moldau_tier_bytes", (double) bytes);
-        metrics.add("moldau_tier_upload_lag_records", (double) lag);
-        metrics.add("moldau_tier_uploaded_bytes_total", tiers.uploadedBytes.doubleValue());
-        metrics.add("moldau_tier_downloaded_bytes_total", tiers.downloadedBytes.doubleValue());
-        metrics.add("moldau_tier_task_errors_total", errors.doubleValue());
-        metrics.add("moldau_tier_read_errors_total", tiers.readErrors.doubleValue());
     }
 }

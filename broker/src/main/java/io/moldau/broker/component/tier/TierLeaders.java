@@ -1,0 +1,68 @@
+package io.moldau.broker.component.tier;
+
+import io.moldau.broker.replica.Partition;
+import io.moldau.common.hazard.Hazard;
+import io.moldau.common.hazard.Hazards;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/// The [TierLeader]s of a broker. A log can move to another directory, and so to another [TierTask], within a leader
+/// epoch. It keeps its leader, which only the task that has claimed the partition uses. Thread-safe.
+final class TierLeaders {
+
+    private final Hazards hazards;
+    private final Map<Partition, TierLeader> leaders = new ConcurrentHashMap<>();
+    private final Set<Partition> claimed = ConcurrentHashMap.newKeySet();
+
+    TierLeaders(Hazards hazards) {
+        this.hazards = hazards;
+    }
+
+    /// @return false if another task has it
+    boolean claim(Partition partition) {
+        return claimed.add(partition);
+    }
+
+    void release(Partition partition) {
+        claimed.remove(partition);
+    }
+
+    @Nullable
+    TierLeader get(Partition partition) {
+        return leaders.get(partition);
+    }
+
+    void put(Partition partition, TierLeader leader) {
+        leaders.put(partition, leader);
+    }
+
+    /// Forgets the leaderships that have ended, and reports the partitions that keep failing.
+    synchronized void refresh(List<Partition> tiered) {
+        leaders.keySet().removeIf(it -> it.isRetired() || !it.isLeader());
+        List<String> stalled = new ArrayList<>();
+        for (Partition partition : tiered) {
+            TierLeader leader = leaders.get(partition);
+            if (partition.tier().isElectionBlocked()) {
+                stalled.add(partition.topicPartition() + " is offline, because its replica must start at the tier's"
+                        + " end and cannot read it. Restore the object that the log names, or elect another replica.");
+            } else if (leader != null && leader.failedSteps.isStalled()) {
+                stalled.add(partition.topicPartition() + ": " + leader.failedSteps.lastCause());
+            }
+        }
+        if (stalled.isEmpty()) {
+            hazards.clear(Hazard.TIER_STALLED, "");
+            return;
+        }
+        hazards.raise(
+                Hazard.TIER_STALLED,
+                "",
+                "Tiered storage keeps failing for " + stalled.size() + " of this broker's partitions, so they"
+                        + " upload nothing. The broker retries, and its log has the cause for each partition. "
+                        + Collections.min(stalled));
+    }
+}
