@@ -410,6 +410,15 @@ groups:
           summary: "{{ $labels.instance }} cannot load a coordinator"
           description: "Some groups or transactions are not served. `moldau doctor` names the partition, the offset and the cause."
           runbook_url: "ops/docs/operations.md#moldaucoordinatorloadfailed"
+      - alert: MoldauTransactionalIdsRefused
+        expr: "moldau_hazards{kind=\"transactional_ids_refused\"} > 0"
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has no memory for new transactional ids"
+          description: "New transactional producers cannot start. `moldau doctor` names the sizes and the remedy."
+          runbook_url: "ops/docs/operations.md#moldautransactionalidsrefused"
       - alert: MoldauQueueStalled
         expr: "moldau_hazards{kind=\"queue_stalled\"} > 0"
         for: 5m

@@ -912,6 +912,28 @@ tests:
               description: "Some groups or transactions are not served. `moldau doctor` names the partition, the offset and the cause."
               runbook_url: "ops/docs/operations.md#moldaucoordinatorloadfailed"
   - interval: 30s
+    name: MoldauTransactionalIdsRefused
+    input_series:
+      - series: "moldau_hazards{kind=\"transactional_ids_refused\",instance=\"a:9644\"}"
+        values: "0x4 1x20"
+      - series: "moldau_hazards{kind=\"transactional_ids_refused\",instance=\"b:9644\"}"
+        values: "0x24"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauTransactionalIdsRefused
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauTransactionalIdsRefused
+        exp_alerts:
+          - exp_labels:
+              severity: "critical"
+              kind: "transactional_ids_refused"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 has no memory for new transactional ids"
+              description: "New transactional producers cannot start. `moldau doctor` names the sizes and the remedy."
+              runbook_url: "ops/docs/operations.md#moldautransactionalidsrefused"
+  - interval: 30s
     name: MoldauQueueStalled
     input_series:
       - series: "moldau_hazards{kind=\"queue_stalled\",instance=\"a:9644\"}"

@@ -12,6 +12,7 @@ import io.moldau.broker.coordinator.group.GroupCoordinator;
 import io.moldau.broker.coordinator.group.OffsetsTopic;
 import io.moldau.broker.coordinator.log.HeldCoordinatorLog;
 import io.moldau.broker.coordinator.log.PartitionCoordinatorLog;
+import io.moldau.broker.coordinator.transaction.IdMemoryHazard;
 import io.moldau.broker.coordinator.transaction.ProducerIds;
 import io.moldau.broker.coordinator.transaction.TransactionCoordinator;
 import io.moldau.broker.coordinator.transaction.TransactionMetadataPublisher;
@@ -22,6 +23,7 @@ import io.moldau.broker.peer.PeerBrokerRequests;
 import io.moldau.broker.request.RequestRouter;
 import io.moldau.broker.transaction.MarkerWriter;
 import io.moldau.common.TopicPartition;
+import io.moldau.common.memory.MemoryUse;
 import io.moldau.wire.message.AddPartitionsToTxnRequestData;
 import io.moldau.wire.message.WriteTxnMarkersRequestData;
 import io.moldau.wire.protocol.ApiKey;
@@ -32,6 +34,8 @@ import java.util.function.LongSupplier;
 public final class TransactionComponent implements Component {
     /// How long a request of a transaction may wait for its record: less than a client waits for its answer.
     private static final long WRITE_TIMEOUT_MS = 15_000;
+
+    private static final long MEMORY_CHECK_MS = 2_000;
 
     private final NodeContext node;
     private final GroupCoordinator groups;
@@ -107,6 +111,12 @@ public final class TransactionComponent implements Component {
                 node::image,
                 group -> new TopicPartition(OffsetsTopic.NAME, groups.partitionFor(group)));
         routes.on(ApiKey.WRITE_TXN_MARKERS, WriteTxnMarkersRequestData.class, new WriteTxnMarkersHandler(markers));
+    }
+
+    @Override
+    public void start() {
+        var hazard = new IdMemoryHazard(node.platform().memory().share(MemoryUse.TRANSACTIONS), node.hazards());
+        node.tasks().every(MEMORY_CHECK_MS, "check of the memory for transactional ids", hazard::check);
     }
 
     @Override

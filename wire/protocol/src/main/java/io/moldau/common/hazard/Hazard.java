@@ -56,6 +56,8 @@ public enum Hazard {
     TIER_STALLED(false),
     /// A partition of a coordinator's topic cannot be loaded, so its groups or transactions are not served.
     COORDINATOR_LOAD_FAILED(false),
+    /// The memory for transactional ids is full, so new ones are refused.
+    TRANSACTIONAL_IDS_REFUSED(false),
     /// A write, read or fsync in a log directory does not return.
     LOG_DIRECTORY_STALLED(true),
     /// Corrupt records are not repaired, so fetches of them fail.
