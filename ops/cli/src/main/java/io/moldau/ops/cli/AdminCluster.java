@@ -49,6 +49,7 @@ import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewPartitions;
@@ -62,6 +63,7 @@ import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionListing;
+import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.common.IsolationLevel;
@@ -571,10 +573,12 @@ final class AdminCluster implements Cluster {
     @Override
     public Transaction transaction(String id) {
         // A list is asked of every broker; only a cluster that keeps transactions has coordinators to look for.
+        // The filter keeps it short, since a broker can hold more idle ids than it can list.
+        var open = new ListTransactionsOptions().filterStates(List.of(TransactionState.ONGOING));
         calls.feature(
                 NO_TRANSACTIONS,
                 "the list of transactions",
-                admin.listTransactions().all());
+                admin.listTransactions(open).all());
         return transaction(
                 id,
                 calls.get(
