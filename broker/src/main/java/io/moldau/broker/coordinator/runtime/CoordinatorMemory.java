@@ -46,6 +46,11 @@ public final class CoordinatorMemory {
         return budget.admits(use, claim, (long) (bytes * failoverFactor));
     }
 
+    /// Where a response that grows with this state is counted.
+    public MemoryShare responses() {
+        return budget.share(MemoryUse.DECODED_REQUESTS);
+    }
+
     MemoryShare share() {
         return budget.share(use);
     }

@@ -44,15 +44,6 @@ public final class ShardMemory {
         return node.share().refuse();
     }
 
-    /// Whether all shards of the node together use more than that much of their share.
-    public boolean isShareAbove(int percent) {
-        return node.share().used() > node.share().limit() / 100 * percent;
-    }
-
-    public void countEvictions(long count) {
-        node.share().countEvictions(count);
-    }
-
     /// Counts the changes since the last call in the node's budget.
     public void publish() {
         if (bytes != published) {

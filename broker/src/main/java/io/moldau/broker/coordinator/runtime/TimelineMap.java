@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.ToLongBiFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A map with a latest and a committed state, see [Timeline]. Owned by the shard's mailbox.
@@ -32,7 +33,7 @@ public final class TimelineMap<K, V> {
     }
 
     private final Timeline timeline;
-    private final Map<K, V> latest = new HashMap<>();
+    private final Map<K, V> latest;
     private final Map<K, ArrayDeque<Change<K, V>>> uncommitted = new HashMap<>();
 
     private final @Nullable Watcher<K, V> watcher;
@@ -48,8 +49,18 @@ public final class TimelineMap<K, V> {
     }
 
     public TimelineMap(Timeline timeline, @Nullable Watcher<K, V> watcher) {
+        this(timeline, new HashMap<>(), watcher);
+    }
+
+    private TimelineMap(Timeline timeline, Map<K, V> latest, @Nullable Watcher<K, V> watcher) {
         this.timeline = timeline;
+        this.latest = latest;
         this.watcher = watcher;
+    }
+
+    /// Keeps the latest state in this map, which nothing else may change.
+    public static <K, V> TimelineMap<K, V> over(Timeline timeline, Map<K, V> latest) {
+        return new TimelineMap<>(timeline, latest, null);
     }
 
     /// A watcher that keeps the sum of the entries' weights in `memory`.
@@ -138,6 +149,15 @@ public final class TimelineMap<K, V> {
             }
         });
         return entries;
+    }
+
+    /// Without a copy: those of these latest entries that are committed, and the committed state of every key that has
+    /// changed since.
+    public Stream<Map.Entry<K, V>> committedOf(Stream<Map.Entry<K, V>> latestEntries) {
+        return Stream.concat(
+                latestEntries.filter(entry -> !uncommitted.containsKey(entry.getKey())),
+                uncommitted.keySet().stream()
+                        .flatMap(key -> Stream.ofNullable(committed(key)).map(value -> Map.entry(key, value))));
     }
 
     private void remember(K key, @Nullable V previous) {

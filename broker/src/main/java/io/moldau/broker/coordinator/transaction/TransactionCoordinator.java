@@ -363,55 +363,24 @@ public final class TransactionCoordinator implements AutoCloseable {
                 reply);
     }
 
-    /// What one shard lists, or why it cannot.
-    private record Listing(Errors error, List<ListTransactionsResponseData.TransactionState> transactions) {}
-
-    /// The ids of all shards of this node. One that is still loading fails the list, for it would look complete.
+    /// The ids of all shards of this node.
     ///
     /// @param idFilter by name
     public void list(
             ListTransactionsRequestData request,
             Predicate<String> idFilter,
             Reply<ListTransactionsResponseData> reply) {
-        var statuses = new HashSet<TransactionStatus>();
-        var unknown = new ArrayList<String>();
-        for (var name : request.stateFilters()) {
-            var status = TransactionStatus.forName(name);
-            if (status == null) {
-                unknown.add(name);
-            } else {
-                statuses.add(status);
-            }
-        }
-        var producers = Set.copyOf(request.producerIdFilters());
-        long nowMs = time.milliseconds();
-        Gather.<Integer, Listing>all(
+        var listing = new IdListing(request, idFilter, time.milliseconds(), memory.responses());
+        Gather.<Integer, IdListing.Part>all(
                 List.copyOf(runtime.partitions()),
                 (partition, answer) -> runtime.submit(
                         partition,
-                        shard -> CoordinatorResult.of(new Effect.Answer<>(
-                                answer,
-                                new Listing(
-                                        Errors.NONE,
-                                        shard.list((id, state) -> (producers.isEmpty()
-                                                        || producers.contains(state.producerId()))
-                                                && (request.stateFilters().isEmpty()
-                                                        || statuses.contains(state.status()))
-                                                && (request.durationFilter() < 0
-                                                        || nowMs - state.startMs() > request.durationFilter())
-                                                && idFilter.test(id))))),
-                        error -> answer.complete(new Listing(error, List.of()))),
-                listings -> {
-                    var response = new ListTransactionsResponseData().setUnknownStateFilters(unknown);
-                    for (var listing : listings) {
-                        if (listing.error() != Errors.NONE && listing.error() != Errors.NOT_COORDINATOR) {
-                            reply.complete(new ListTransactionsResponseData()
-                                    .setErrorCode(listing.error().code()));
-                            return;
-                        }
-                        response.transactionStates().addAll(listing.transactions());
+                        shard -> CoordinatorResult.of(new Effect.Answer<>(answer, shard.list(listing))),
+                        error -> answer.complete(new IdListing.Part(error, List.of()))),
+                parts -> {
+                    try (listing) {
+                        reply.complete(listing.response(parts));
                     }
-                    reply.complete(response);
                 });
     }
 

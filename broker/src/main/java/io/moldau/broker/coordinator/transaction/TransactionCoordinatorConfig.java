@@ -7,7 +7,8 @@ package io.moldau.broker.coordinator.transaction;
 ///     their own timers, and what could not be aborted then is looked at again so often
 /// @param expirationMs `transactional.id.expiration.ms`
 /// @param expirationCheckIntervalMs `transaction.remove.expired.transaction.cleanup.interval.ms`
-/// @param maxTransactionalIds how many ids one shard remembers at most, a bound of ours
+/// @param maxTransactionalIds how many ids one shard remembers at most. A node sets no such bound; its memory budget
+///     limits the ids
 public record TransactionCoordinatorConfig(
         int maxTimeoutMs,
         int abortRetryIntervalMs,
@@ -16,5 +17,5 @@ public record TransactionCoordinatorConfig(
         int maxTransactionalIds) {
 
     public static final TransactionCoordinatorConfig DEFAULTS =
-            new TransactionCoordinatorConfig(900_000, 10_000, 604_800_000, 3_600_000, 200_000);
+            new TransactionCoordinatorConfig(900_000, 10_000, 604_800_000, 3_600_000, Integer.MAX_VALUE);
 }

@@ -7,10 +7,8 @@ import io.moldau.broker.coordinator.runtime.CoordinatorResult;
 import io.moldau.broker.coordinator.runtime.CoordinatorShard;
 import io.moldau.broker.coordinator.runtime.Effect;
 import io.moldau.broker.coordinator.runtime.Reply;
-import io.moldau.broker.coordinator.runtime.ShardMemory;
 import io.moldau.broker.coordinator.runtime.StoreErrors;
 import io.moldau.broker.coordinator.runtime.Timeline;
-import io.moldau.broker.coordinator.runtime.TimelineMap;
 import io.moldau.broker.coordinator.runtime.TimerEvent;
 import io.moldau.broker.coordinator.transaction.generated.TransactionLogKey;
 import io.moldau.broker.coordinator.transaction.generated.TransactionLogValue;
@@ -22,18 +20,16 @@ import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TrashImage;
 import io.moldau.wire.message.DescribeTransactionsResponseData;
 import io.moldau.wire.message.DescribeTransactionsResponseData.TopicData;
-import io.moldau.wire.message.ListTransactionsResponseData;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The transactional ids that fall on one partition of `__transaction_state`: who may write under them, and how their
@@ -94,12 +90,6 @@ public final class TransactionShard implements CoordinatorShard {
     private static final long NO_ID = TransactionState.NO_PRODUCER_ID;
     private static final long COMPLETION_RETRY_MS = 100;
 
-    /// The heap of an idle id, of a transaction with its timer, and of each partition in it.
-    private static final int ID_BYTES = 176;
-
-    private static final int TRANSACTION_BYTES = 144;
-    private static final int PARTITION_BYTES = 80;
-
     private final int number;
     private final TransactionCoordinatorConfig config;
     private final IntSupplier transactionVersion;
@@ -107,20 +97,15 @@ public final class TransactionShard implements CoordinatorShard {
     private final TransactionMetrics metrics;
 
     private final Timeline timeline = new Timeline();
-    private final TimelineMap<String, TransactionState> transactions;
-    private final ShardMemory memory;
+    private final TransactionTable transactions;
+    private final IdExpiry expiry;
     private final Supplier<MetadataImage> image;
-
-    /// The epoch of each producer before it was initialized as going on from that, so that a retry is known. Soft, as
-    /// in Kafka: after a move of the coordinator such a retry is fenced.
-    private final Map<String, Short> lastEpochs = new HashMap<>();
 
     /// The ids whose markers were handed to the sender in this term, until their completion is committed. The sweep
     /// skips them: a second set of markers could arrive late and end the producer's next transaction. With each,
     /// the trash as it was then.
     private final Map<String, TrashImage> ending = new HashMap<>();
 
-    private final IdEviction eviction = new IdEviction();
     private boolean sweepScheduled;
     private int coordinatorEpoch = -1;
 
@@ -154,9 +139,8 @@ public final class TransactionShard implements CoordinatorShard {
             CoordinatorMemory nodeMemory,
             Supplier<MetadataImage> image) {
         this.image = image;
-        this.memory = new ShardMemory(nodeMemory);
-        this.transactions = new TimelineMap<>(
-                timeline, TimelineMap.weighing(memory, (id, state) -> weight(id, state.partitions())));
+        this.transactions = new TransactionTable(timeline, nodeMemory);
+        this.expiry = new IdExpiry(transactions, config, metrics);
         this.number = number;
         this.config = config;
         this.transactionVersion = transactionVersion;
@@ -171,23 +155,7 @@ public final class TransactionShard implements CoordinatorShard {
 
     @Override
     public void settle() {
-        memory.publish();
-    }
-
-    private static long weight(String id, Set<TopicPartition> partitions) {
-        long bytes = ID_BYTES + ShardMemory.ofText(id) + (partitions.isEmpty() ? 0 : TRANSACTION_BYTES);
-        for (var partition : partitions) {
-            bytes += PARTITION_BYTES + ShardMemory.ofTopic(partition.topic());
-        }
-        return bytes;
-    }
-
-    private boolean admits(Claim claim, String id, Set<TopicPartition> partitions) {
-        boolean admitted = memory.admits(claim, weight(id, partitions));
-        if (!admitted) {
-            memory.refuse();
-        }
-        return admitted;
+        transactions.publishMemory();
     }
 
     // ---- producers ----
@@ -220,15 +188,11 @@ public final class TransactionShard implements CoordinatorShard {
                 (shard, producerId, now) -> shard.initProducer(id, timeoutMs, expected, producerId, reply, now),
                 error -> reply.complete(ProducerAnswer.failed(error)));
         if (state == null) {
-            if (transactions.size() >= config.maxTransactionalIds() || !admits(Claim.NEW, id, Set.of())) {
-                return scheduleEviction(id, true)
-                        .answer(reply, ProducerAnswer.failed(Errors.COORDINATOR_NOT_AVAILABLE))
-                        .build();
+            if (transactions.size() >= config.maxTransactionalIds() || !transactions.admits(Claim.NEW, id, Set.of())) {
+                return refused(reply, Errors.COORDINATOR_NOT_AVAILABLE);
             }
             return freshId == NO_ID
-                    ? scheduleEviction(id, false)
-                            .answer(outlets.producerIds(), wanted)
-                            .build()
+                    ? fetchId(wanted)
                     : initialize(id, TransactionState.first(freshId, timeoutMs, nowMs), null, reply);
         }
         if (expected != null && !mayBe(expected, state)) {
@@ -295,7 +259,7 @@ public final class TransactionShard implements CoordinatorShard {
 
     /// The epoch before the present one of the producer that has the present one, if that went on from it.
     private int lastEpoch(String id, TransactionState state) {
-        var last = lastEpochs.get(id);
+        var last = transactions.lastEpoch(id);
         if (last != null) {
             return last;
         }
@@ -314,9 +278,9 @@ public final class TransactionShard implements CoordinatorShard {
                 next,
                 out -> {
                     if (expected == null) {
-                        lastEpochs.remove(id);
+                        transactions.clearLastEpoch(id);
                     } else {
-                        lastEpochs.put(id, expected.epoch());
+                        transactions.setLastEpoch(id, expected.epoch());
                     }
                     metrics.producerInitialized();
                 },
@@ -342,7 +306,8 @@ public final class TransactionShard implements CoordinatorShard {
         if (ParkedEnds.blocks(state.producerId(), added, image.get(), parked -> transactions.get(parked) != null)) {
             return answered(reply, Errors.CONCURRENT_TRANSACTIONS);
         }
-        if (!state.partitions().containsAll(added) && !admits(Claim.UPKEEP, id, added)) {
+        boolean grows = state.status().isIdle() || !state.partitions().containsAll(added);
+        if (grows && !transactions.admits(Claim.UPKEEP, id, added)) {
             return answered(reply, Errors.COORDINATOR_NOT_AVAILABLE);
         }
         return switch (state.status()) {
@@ -505,7 +470,7 @@ public final class TransactionShard implements CoordinatorShard {
     private void decided(String id, TransactionState prepared, CoordinatorResult.Builder out) {
         metrics.ended(prepared.status() == TransactionStatus.PREPARE_COMMIT);
         if (prepared.bumpsEpochs()) {
-            lastEpochs.remove(id);
+            transactions.clearLastEpoch(id);
         }
         out.cancel(new TransactionTimer.TimeoutOf(id));
         sendMarkers(id, prepared, out);
@@ -531,7 +496,7 @@ public final class TransactionShard implements CoordinatorShard {
     /// complete, so an idle shard has no timer for it.
     CoordinatorResult sweep() {
         var out = new CoordinatorResult.Builder();
-        transactions.forEach((id, state) -> {
+        transactions.forEachActive((id, state) -> {
             if (state.status().isPrepared()) {
                 scheduleSweep(out);
                 if (!transactions.isUncommitted(id) && !ending.containsKey(id)) {
@@ -621,8 +586,7 @@ public final class TransactionShard implements CoordinatorShard {
                 sweepScheduled = false;
                 yield sweep();
             }
-            case TransactionTimer.Expiration() -> expire(nowMs);
-            case TransactionTimer.Eviction() -> evict(nowMs);
+            case TransactionTimer.Expiration() -> expiry.step(nowMs);
         };
     }
 
@@ -652,48 +616,6 @@ public final class TransactionShard implements CoordinatorShard {
                     nowMs,
                     out);
         }
-        return out.build();
-    }
-
-    private CoordinatorResult expire(long nowMs) {
-        var out = new CoordinatorResult.Builder().splittable();
-        for (String id : transactions.keys()) {
-            if (isIdleSince(id, nowMs - config.expirationMs())) {
-                out.write(TransactionRecords.tombstone(id));
-                metrics.expired();
-            }
-        }
-        return out.schedule(new TransactionTimer.Expiration(), config.expirationCheckIntervalMs())
-                .build();
-    }
-
-    private boolean isIdleSince(String id, long timeMs) {
-        var state = transactions.get(id);
-        return state != null
-                && state.status().isIdle()
-                && !transactions.isUncommitted(id)
-                && state.updateMs() <= timeMs;
-    }
-
-    /// Only new ids cause an eviction, so a stable set of them stays however close it is to the limit.
-    private CoordinatorResult.Builder scheduleEviction(String newId, boolean refused) {
-        var out = new CoordinatorResult.Builder();
-        if (isNearlyFull() && eviction.noteNewId(newId, refused)) {
-            out.schedule(new TransactionTimer.Eviction(), IdEviction.INTERVAL_MS);
-        }
-        return out;
-    }
-
-    private boolean isNearlyFull() {
-        return memory.isShareAbove(IdEviction.FROM_PERCENT)
-                || 100L * transactions.size() > (long) IdEviction.FROM_PERCENT * config.maxTransactionalIds();
-    }
-
-    private CoordinatorResult evict(long nowMs) {
-        var out = new CoordinatorResult.Builder().splittable();
-        var ids = eviction.pass(transactions.entries(), id -> isIdleSince(id, nowMs - IdEviction.MIN_IDLE_MS));
-        ids.forEach(id -> out.write(TransactionRecords.tombstone(id)));
-        memory.countEvictions(ids.size());
         return out.build();
     }
 
@@ -802,7 +724,6 @@ public final class TransactionShard implements CoordinatorShard {
             transactions.put(key.transactionalId(), TransactionRecords.state(value));
         } else {
             transactions.remove(key.transactionalId());
-            lastEpochs.remove(key.transactionalId());
         }
     }
 
@@ -822,8 +743,7 @@ public final class TransactionShard implements CoordinatorShard {
 
     @Override
     public CoordinatorResult onLoaded(long nowMs) {
-        return CoordinatorResult.of(
-                new Effect.Schedule(new TransactionTimer.Expiration(), config.expirationCheckIntervalMs()));
+        return expiry.scheduled().build();
     }
 
     /// The shard serves in this epoch. What its log leaves open is taken up: markers are sent, perhaps for another
@@ -837,7 +757,7 @@ public final class TransactionShard implements CoordinatorShard {
     CoordinatorResult takeUp(int leaderEpoch, long restoredMs, long nowMs) {
         coordinatorEpoch = leaderEpoch;
         var out = new CoordinatorResult.Builder();
-        transactions.forEach((id, state) -> {
+        transactions.forEachActive((id, state) -> {
             if (state.status().isPrepared()) {
                 sendMarkers(id, state, out);
                 scheduleSweep(out);
@@ -865,7 +785,7 @@ public final class TransactionShard implements CoordinatorShard {
     /// Who waits is told by what he waits for.
     @Override
     public CoordinatorResult onUnloaded(Errors error) {
-        memory.release();
+        transactions.releaseMemory();
         return answered(outlets.unloaded(), new Term(number, coordinatorEpoch));
     }
 
@@ -893,31 +813,14 @@ public final class TransactionShard implements CoordinatorShard {
                 .setTopics(new ArrayList<>(topics.values()));
     }
 
-    /// The committed ids that pass the filter.
-    List<ListTransactionsResponseData.TransactionState> list(BiPredicate<String, TransactionState> filter) {
-        return transactions.committedEntries().stream()
-                .filter(entry -> !ParkedEnds.isParked(entry.getKey()) && filter.test(entry.getKey(), entry.getValue()))
-                .map(entry -> new ListTransactionsResponseData.TransactionState()
-                        .setTransactionalId(entry.getKey())
-                        .setProducerId(entry.getValue().producerId())
-                        .setTransactionState(entry.getValue().status().toString()))
-                .toList();
+    IdListing.Part list(IdListing listing) {
+        return listing.of(transactions);
     }
 
     // ---- lookups, for metrics and tests ----
 
     TransactionCensus census() {
-        int open = 0;
-        int ending = 0;
-        for (var entry : transactions.entries()) {
-            var state = entry.getValue();
-            if (state.status() == TransactionStatus.ONGOING) {
-                open++;
-            } else if (state.status().isPrepared() && !ParkedEnds.isParked(entry.getKey())) {
-                ending++;
-            }
-        }
-        return new TransactionCensus(transactions.size(), open, ending);
+        return transactions.census();
     }
 
     @Nullable
@@ -926,6 +829,6 @@ public final class TransactionShard implements CoordinatorShard {
     }
 
     Set<String> ids() {
-        return Set.copyOf(transactions.keys());
+        return transactions.latest().map(Map.Entry::getKey).collect(Collectors.toSet());
     }
 }

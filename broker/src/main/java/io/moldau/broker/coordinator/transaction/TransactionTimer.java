@@ -33,14 +33,6 @@ sealed interface TransactionTimer extends TimerEvent {
         }
     }
 
-    /// Time to expire ids early, since memory is short.
-    record Eviction() implements TransactionTimer {
-        @Override
-        public Object key() {
-            return this;
-        }
-    }
-
     /// Time to look for ids nobody uses.
     record Expiration() implements TransactionTimer {
         @Override

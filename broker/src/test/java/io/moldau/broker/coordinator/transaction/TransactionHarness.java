@@ -10,6 +10,9 @@ import io.moldau.broker.coordinator.transaction.TransactionShard.ProducerIdAndEp
 import io.moldau.broker.coordinator.transaction.TransactionShard.ProducerRequest;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
+import io.moldau.common.memory.MemoryShare;
+import io.moldau.common.memory.MemoryUse;
+import io.moldau.wire.message.ListTransactionsRequestData;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -169,6 +172,17 @@ final class TransactionHarness {
         var written = List.copyOf(markers);
         markers.clear();
         written.forEach(it -> shell.run(shard().completed(it, shell.nowMs())));
+    }
+
+    /// The listed ids that are in one of these states, or in any if none is given.
+    List<String> list(String... states) {
+        var request = new ListTransactionsRequestData().setStateFilters(List.of(states));
+        try (var listing =
+                new IdListing(request, _ -> true, shell.nowMs(), MemoryShare.unlimited(MemoryUse.DECODED_REQUESTS))) {
+            return shard().list(listing).transactions().stream()
+                    .map(listed -> listed.transactionalId())
+                    .toList();
+        }
     }
 
     ProducerRequest producer() {

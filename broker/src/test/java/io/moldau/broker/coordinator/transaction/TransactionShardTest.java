@@ -594,8 +594,8 @@ class TransactionShardTest {
                 .extracting(topic -> topic.topic() + topic.partitions())
                 .containsExactly("a[0]", "b[1]");
         assertThat(it.shard().census()).isEqualTo(new TransactionCensus(1, 1, 0));
-        assertThat(it.shard().list((id, state) -> state.status() == ONGOING)).hasSize(1);
-        assertThat(it.shard().list((id, state) -> false)).isEmpty();
+        assertThat(it.list("Ongoing")).hasSize(1);
+        assertThat(it.list("Empty")).isEmpty();
     }
 
     @Test

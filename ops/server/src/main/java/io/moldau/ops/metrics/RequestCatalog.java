@@ -133,7 +133,7 @@ final class RequestCatalog {
             "share");
     static final MetricDefinition MEMORY_SHARE_EVICTIONS = counter(
             "moldau_memory_share_evictions_total",
-            "Producer states, transactional ids, sessions and connections that were evicted to free the share.",
+            "Producer states, sessions and connections that were evicted to free the share. Always 0 for transactions.",
             "share");
     static final MetricDefinition UNSENT =
             gauge("moldau_unsent_response_bytes", "Bytes of responses that peers have not read yet.");

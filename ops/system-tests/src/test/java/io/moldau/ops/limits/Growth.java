@@ -153,7 +153,8 @@ enum Growth {
                     response -> response.errorCode() == 0 ? 1 : 0);
         }
     },
-    TRANSACTIONS("transactional ids") {
+    /// Short ids are packed so tightly that ten times their limit would be about a hundred million requests.
+    TRANSACTIONS("transactional ids of over 200 characters") {
         @Override
         Step add(RawClient client, int step) {
             return pipelined(
@@ -163,7 +164,7 @@ enum Growth {
                     1,
                     ApiKey.INIT_PRODUCER_ID,
                     4,
-                    id -> init("transactional-" + id),
+                    id -> init("transactional-" + id + "-" + "x".repeat(200)),
                     InitProducerIdResponseData.class,
                     response -> response.errorCode() == 0 ? 1 : 0);
         }
