@@ -247,7 +247,7 @@ final class PartitionReads {
         while (from < log.view().localLogStartOffset() || from == offset) {
             // Before the read, so that it is not the end of a piece that was uploaded since.
             long tierEnd = partition.tier().pointer().endOffset();
-            PartitionRead.Data read = partition.tier().read(from, maxBytes, atLeastOne, isolation);
+            PartitionRead.Data read = partition.tier().read(from, maxBytes, atLeastOne, isolation, mode);
             if (read == null) {
                 long afterGap = Math.min(tierEnd, log.view().localLogStartOffset());
                 return readHere(Math.max(from, afterGap), maxBytes, atLeastOne, isolation, mode);
@@ -288,7 +288,7 @@ final class PartitionReads {
         ReadOutcome outcome = switch (mode) {
             case PLAIN -> log.read(offset, maxBytes, upTo, atLeastOne);
             case SKIP_EMPTY -> log.readSkippingEmpty(offset, maxBytes, upTo, atLeastOne);
-            case VERIFIED -> log.readVerified(offset, maxBytes, upTo, atLeastOne);
+            case VERIFIED, SCATTERED -> log.readVerified(offset, maxBytes, upTo, atLeastOne);
         };
         return switch (outcome) {
             case ReadOutcome.Slice(LogSlice slice) -> slice;

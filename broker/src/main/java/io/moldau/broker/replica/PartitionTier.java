@@ -45,11 +45,12 @@ public record PartitionTier(Partition partition) {
     /// A read below the local log start offset. It is empty while the records are downloaded.
     ///
     /// @return null if the tier has only a gap from that offset on
-    PartitionRead.@Nullable Data read(long offset, int maxBytes, boolean atLeastOne, FetchIsolation isolation) {
+    PartitionRead.@Nullable Data read(
+            long offset, int maxBytes, boolean atLeastOne, FetchIsolation isolation, ReadMode mode) {
         long committed = partition.highWatermark();
         LogView view = partition.log().view();
         long stable = view.lastStableOffset(committed);
-        RemoteLog.Batches found = remote().read(partition, pointer(), offset, maxBytes, atLeastOne);
+        RemoteLog.Batches found = remote().read(partition, pointer(), offset, maxBytes, atLeastOne, mode);
         if (found != null && found.records().sizeInBytes() == 0) {
             return null;
         }

@@ -9,5 +9,7 @@ public enum ReadMode {
     SKIP_EMPTY,
     /// All batches, each verified against the log. For a backup or a repair, which keeps them for good and cannot
     /// verify their offsets and leader epochs itself.
-    VERIFIED
+    VERIFIED,
+    /// As [#VERIFIED], for a reader that jumps about: the tier downloads little more than is wanted.
+    SCATTERED
 }

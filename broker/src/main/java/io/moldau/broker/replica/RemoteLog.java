@@ -13,6 +13,10 @@ import org.jspecify.annotations.Nullable;
 /// The part of the logs that lies in the object store, as partitions see it. Thread-safe. A fault of the store is an
 /// [ApiException] with KAFKA_STORAGE_ERROR.
 public interface RemoteLog {
+    /// A larger [ReadMode#SCATTERED] read downloads an aligned range, which still serves a reader that returns for a
+    /// slightly different one.
+    int MAX_EXACT_BYTES = 128 << 10;
+
     /// Batches from the one that holds an offset on, and the aborted transactions among them. The caller releases them.
     record Batches(BufferRecords records, List<AbortedTransaction> aborted) {}
 
@@ -21,7 +25,7 @@ public interface RemoteLog {
     /// @return null while they are downloaded; the partition's watchers hear of the end of that. No bytes if
     ///     the tier ends with a gap that holds the offset
     @Nullable
-    Batches read(Partition partition, TierPointer tier, long offset, int maxBytes, boolean atLeastOne);
+    Batches read(Partition partition, TierPointer tier, long offset, int maxBytes, boolean atLeastOne, ReadMode mode);
 
     /// The first uploaded record from `fromOffset` on whose time is at or after `timestamp`. Waits for the store.
     @Nullable

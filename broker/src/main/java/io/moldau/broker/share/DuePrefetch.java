@@ -5,6 +5,7 @@ import io.moldau.common.memory.MemoryShare;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Chooses which delayed records are read before they are due, and keeps them. Pure; owned by a [QueuePartition].
@@ -23,7 +24,8 @@ final class DuePrefetch {
     /// Fewer are read when they are delivered.
     private static final int MIN_RECORDS = 64;
 
-    /// Records that are no further apart on average are read together anyway.
+    /// Records that are no further apart on average are read together anyway, or cheaply again unless they are in the
+    /// tier.
     private static final int DENSE_OFFSETS = 4;
 
     private final MemoryShare memory;
@@ -62,7 +64,7 @@ final class DuePrefetch {
     ///
     /// @param recordBytes on average
     /// @return the offsets to read, in no order; null if there are none
-    long @Nullable [] plan(DelayedRecords delays, int recordBytes, Now now) {
+    long @Nullable [] plan(DelayedRecords delays, int recordBytes, LongPredicate isRemote, Now now) {
         drop(older);
         older = batches.size();
         roundBytes = 0;
@@ -75,7 +77,7 @@ final class DuePrefetch {
                 middleMs = afterMs + spanMs / 2;
                 untilMs = afterMs + spanMs;
                 keptUntilNanos = now.nanos() + KEEP_NANOS;
-                return isScattered(offsets) ? offsets : null;
+                return isWorthIt(offsets, isRemote) ? offsets : null;
             }
         }
         // The last round is still needed.
@@ -84,14 +86,15 @@ final class DuePrefetch {
         return null;
     }
 
-    private static boolean isScattered(long[] offsets) {
+    private static boolean isWorthIt(long[] offsets, LongPredicate isRemote) {
         long lowest = Long.MAX_VALUE;
         long highest = 0;
         for (long offset : offsets) {
             lowest = Math.min(lowest, offset);
             highest = Math.max(highest, offset);
         }
-        return offsets.length >= MIN_RECORDS && highest - lowest > (long) DENSE_OFFSETS * offsets.length;
+        return offsets.length >= MIN_RECORDS
+                && (highest - lowest > (long) DENSE_OFFSETS * offsets.length || isRemote.test(lowest));
     }
 
     /// The other half of the share is left to the windows, without which nothing is delivered.
@@ -110,6 +113,11 @@ final class DuePrefetch {
         all.add(more);
         batches = List.copyOf(all);
         return true;
+    }
+
+    /// Whether records of the last round are still worth waiting for.
+    boolean awaits(Now now) {
+        return now.ms() < untilMs && keptUntilNanos - now.nanos() > 0;
     }
 
     /// For a queue in which no record is ready.

@@ -438,11 +438,14 @@ public final class QueuePartition {
             synchronized (owner) {
                 goesOn = !owner.isStopping()
                         && (read.batches() == null || prefetch.add(read.batches()))
-                        && read.handled() > 0
+                        && (read.handled() > 0 || (read.downloading() && prefetch.awaits(now())))
                         && from + read.handled() < offsets.length;
             }
-            if (goesOn) {
-                shared.background().execute(() -> prefetch(offsets, from + read.handled()));
+            Runnable next = () -> shared.background().execute(() -> prefetch(offsets, from + read.handled()));
+            if (goesOn && read.handled() == 0) {
+                var _ = shared.timer().schedule(shared.time().nanoseconds() + QueueReader.DOWNLOAD_PAUSE_NANOS, next);
+            } else if (goesOn) {
+                next.run();
             }
         } finally {
             if (!goesOn) {
@@ -460,7 +463,11 @@ public final class QueuePartition {
             DelayedRecords delays = intake.delays();
             offsets = delays == null || owner.isStopping()
                     ? null
-                    : prefetch.plan(delays, reader.averageRecordBytes(), now());
+                    : prefetch.plan(
+                            delays,
+                            reader.averageRecordBytes(),
+                            owner.partition().tier()::isRemote,
+                            now());
         }
         if (offsets != null) {
             Arrays.sort(offsets);

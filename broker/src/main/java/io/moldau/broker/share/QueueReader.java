@@ -6,6 +6,7 @@ import io.moldau.broker.replica.FetchIsolation;
 import io.moldau.broker.replica.FileReads;
 import io.moldau.broker.replica.MemorySource;
 import io.moldau.broker.replica.Partition;
+import io.moldau.broker.replica.RemoteLog;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.log.BatchReader;
@@ -38,13 +39,19 @@ final class QueueReader {
     /// Wanted records that are closer together are read at once.
     private static final int NEAR_OFFSETS = 64;
 
+    /// In the tier, they must also have fewer bytes between them.
+    private static final int NEAR_REMOTE_BYTES = 32 << 10;
+
+    /// How many downloads one delivery starts.
+    private static final int MAX_DOWNLOADS = 16;
+
     private static final int RESCAN_RECORDS = 8_192;
 
     // What one background task prefetches.
     private static final int PREFETCH_RECORDS = 2_048;
     private static final int PREFETCH_BYTES = 256 << 10;
 
-    private static final long DOWNLOAD_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    static final long DOWNLOAD_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long FAILURE_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /// What was read for the records of a [QueueRecords.Taken].
@@ -112,7 +119,8 @@ final class QueueReader {
             throws IOException {
         FetchedRecords read;
         try {
-            read = read(from, Math.clamp((long) most * averageRecordBytes, MIN_READ_BYTES, READ_BYTES), isolation);
+            int bytes = Math.clamp((long) most * averageRecordBytes, MIN_READ_BYTES, READ_BYTES);
+            read = records(reader(isolation).read(from, bytes, true));
         } catch (ApiException e) {
             return new RecordFacts.Scan(from, Math.min(skipLost(from, e), end), List.of());
         }
@@ -224,7 +232,8 @@ final class QueueReader {
 
     /// @param batches null if none of these records can be kept
     /// @param handled how many offsets that covers; 0 if the log cannot be read now, which a delivery will report
-    record Prefetched(@Nullable PrefetchedBatches batches, int handled) {}
+    /// @param downloading whether the next ones are on their way from the tier
+    record Prefetched(@Nullable PrefetchedBatches batches, int handled, boolean downloading) {}
 
     /// Reads the records of some offsets.
     ///
@@ -235,10 +244,11 @@ final class QueueReader {
             wanted.add(new RecordFacts(offsets[i], 0, 0, -1, -1, RecordFacts.NEVER));
         }
         Delivery read = deliver(wanted, PREFETCH_BYTES, List.of());
+        boolean downloading = read.paused() > 0 && read.failure() == null;
         try {
             int size = read.records().sizeInBytes();
             if (!(read.records() instanceof BufferRecords inMemory) || size == 0 || size > PREFETCH_BYTES) {
-                return new Prefetched(null, read.handled());
+                return new Prefetched(null, read.handled(), downloading);
             }
             byte[] bytes = new byte[size];
             inMemory.buffer().get(inMemory.buffer().position(), bytes);
@@ -248,7 +258,7 @@ final class QueueReader {
                     .toArray();
             // A leader that was a standby may never have scanned.
             averageRecordBytes = size / found.length;
-            return new Prefetched(new PrefetchedBatches(bytes, found), read.handled());
+            return new Prefetched(new PrefetchedBatches(bytes, found), read.handled(), downloading);
         } finally {
             FileReads.release(read.records());
         }
@@ -272,7 +282,7 @@ final class QueueReader {
             }
             FetchedRecords read;
             try {
-                read = read(response.next(), readBytes(wanted, response.handled()), FetchIsolation.HIGH_WATERMARK);
+                read = read(runAt(wanted, response.handled()));
             } catch (ApiException e) {
                 response.missBelow(skipLost(response.next(), e));
                 continue;
@@ -282,7 +292,7 @@ final class QueueReader {
                         response.records(),
                         response.handled(),
                         response.missing(),
-                        wanted.size(),
+                        startDownloads(wanted, response.handled(), prefetched),
                         DOWNLOAD_PAUSE_NANOS,
                         null);
             }
@@ -331,23 +341,73 @@ final class QueueReader {
         return lost.toOffset();
     }
 
-    /// Enough for the wanted records that follow each other closely; 1 reads one batch.
-    private int readBytes(List<RecordFacts> wanted, int from) {
+    /// Wanted records that follow each other closely.
+    ///
+    /// @param bytes enough for them; 1 reads one batch
+    /// @param end the index of the next wanted record
+    private record Run(long offset, int bytes, int end) {}
+
+    private Run runAt(List<RecordFacts> wanted, int from) {
+        long offset = wanted.get(from).offset();
+        boolean remote = partition.tier().isRemote(offset);
         long bytes = 1;
-        for (int i = from + 1; i < wanted.size() && bytes < READ_BYTES; i++) {
+        int i = from + 1;
+        for (; i < wanted.size() && bytes < READ_BYTES; i++) {
             long distance = wanted.get(i).offset() - wanted.get(i - 1).offset();
-            if (distance > NEAR_OFFSETS) {
+            if (distance > NEAR_OFFSETS || (remote && (distance - 1) * averageRecordBytes > NEAR_REMOTE_BYTES)) {
                 break;
             }
             bytes += (distance + (i == from + 1 ? 1 : 0)) * (sizeOf(wanted.get(i)) + RecordBatch.HEADER_SIZE);
         }
-        return (int) Math.min(bytes, READ_BYTES);
+        return new Run(offset, (int) Math.min(bytes, READ_BYTES), i);
+    }
+
+    /// Has the records after one that is being downloaded come at the same time, since each would take a round trip.
+    ///
+    /// @return how many records have to wait: those before the first that can be read now
+    private int startDownloads(List<RecordFacts> wanted, int from, List<PrefetchedBatches> prefetched) {
+        Run run = runAt(wanted, from);
+        for (int started = 1; started < MAX_DOWNLOADS && run.end() < wanted.size(); started++) {
+            int next = run.end();
+            // Large downloads are worth their round trips, and would keep the first one out of the cache.
+            if (run.bytes() > RemoteLog.MAX_EXACT_BYTES) {
+                break;
+            }
+            run = runAt(wanted, next);
+            if (prefetched.stream().anyMatch(it -> it.batchOf(wanted, next) != null) || !awaitsDownload(run)) {
+                return next - from;
+            }
+        }
+        return wanted.size() - from;
+    }
+
+    private boolean awaitsDownload(Run run) {
+        if (!partition.tier().isRemote(run.offset())) {
+            return false;
+        }
+        try {
+            FetchedRecords read = read(run);
+            if (read != null) {
+                read.release();
+            }
+            return read == null;
+        } catch (IOException | ApiException | MalformedMessageException e) {
+            LOG.debug("A failed read is left to its own delivery offset={}", run.offset(), e);
+            return false;
+        }
+    }
+
+    private @Nullable FetchedRecords read(Run run) throws IOException {
+        return records(reader(FetchIsolation.HIGH_WATERMARK).readScattered(run.offset(), run.bytes()));
+    }
+
+    private ShareReader reader(FetchIsolation isolation) {
+        return new ShareReader(partition, new FileReads(buffers), isolation, onlyAsLeader, true);
     }
 
     /// @return null if the records are deleted, not committed yet, or being downloaded
-    private @Nullable FetchedRecords read(long offset, int maxBytes, FetchIsolation isolation) throws IOException {
-        var reader = new ShareReader(partition, new FileReads(buffers), isolation, onlyAsLeader, true);
-        return switch (reader.read(offset, maxBytes, true)) {
+    private static @Nullable FetchedRecords records(ShareReader.Result result) {
+        return switch (result) {
             case ShareReader.Loaded loaded -> loaded.records();
             case ShareReader.Failed(Errors error) -> throw new ApiException(error, "the log cannot be read: " + error);
             case ShareReader.NoRecords _ -> null;

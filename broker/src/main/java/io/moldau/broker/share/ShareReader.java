@@ -73,6 +73,13 @@ public record ShareReader(
         return readVerified(offset, maxBytes, atLeastOne);
     }
 
+    /// As [#read], for records whose neighbours are not wanted next. Only if it may block.
+    Result readScattered(long offset, int maxBytes) throws IOException {
+        return partition.tier().isRemote(offset)
+                ? load(locate(offset, maxBytes, true, ReadMode.SCATTERED))
+                : read(offset, maxBytes, true);
+    }
+
     private Result readVerified(long offset, int maxBytes, boolean atLeastOne) throws IOException {
         return mayBlock ? load(locate(offset, maxBytes, atLeastOne, ReadMode.VERIFIED)) : NoRecords.WOULD_BLOCK;
     }

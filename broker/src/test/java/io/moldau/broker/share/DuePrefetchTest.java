@@ -49,7 +49,7 @@ class DuePrefetchTest {
         DelayedRecords delays = delays(50);
 
         assertThat(prefetch.isDue(delays, START)).isTrue();
-        assertThat(prefetch.plan(delays, 100, START))
+        assertThat(prefetch.plan(delays, 100, _ -> false, START))
                 .containsExactlyInAnyOrder(
                         LongStream.rangeClosed(0, 90).map(i -> i * 50).toArray());
         assertThat(prefetch.isDue(delays, START))
@@ -59,12 +59,17 @@ class DuePrefetchTest {
 
     @Test
     void neighboursAreNotPrefetched() {
-        assertThat(prefetch.plan(delays(1), 100, START)).isNull();
+        assertThat(prefetch.plan(delays(1), 100, _ -> false, START)).isNull();
+    }
+
+    @Test
+    void neighboursInTheTierArePrefetched() {
+        assertThat(prefetch.plan(delays(1), 100, _ -> true, START)).isNotEmpty();
     }
 
     @Test
     void copiesTakeAtMostHalfOfTheShareUntilTheirRoundHasPassed() {
-        assertThat(prefetch.plan(delays(50), 100, START)).isNotEmpty();
+        assertThat(prefetch.plan(delays(50), 100, _ -> false, START)).isNotEmpty();
 
         assertThat(prefetch.add(copies(10_000, 0))).isTrue();
         assertThat(prefetch.add(copies(10_000, 0))).isFalse();
@@ -78,7 +83,7 @@ class DuePrefetchTest {
 
     @Test
     void copiesThatNobodyTakesAreDroppedAfterTwentySeconds() {
-        assertThat(prefetch.plan(delays(50), 100, START)).isNotEmpty();
+        assertThat(prefetch.plan(delays(50), 100, _ -> false, START)).isNotEmpty();
         assertThat(prefetch.add(copies(10, 0))).isTrue();
 
         assertThat(prefetch.dropIfOld(19_000_000_000L)).isEqualTo(1_000_000_000L);

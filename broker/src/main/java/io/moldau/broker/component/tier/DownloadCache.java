@@ -55,6 +55,9 @@ final class DownloadCache {
 
         private int copying;
 
+        /// Its first read releases it.
+        private volatile boolean once;
+
         /// @param capacity 0 for a manifest or an index
         Entry(int capacity) {
             this.capacity = capacity;
@@ -106,9 +109,26 @@ final class DownloadCache {
     /// @param copy must keep no reference to the array
     <R> @Nullable R read(String key, Runnable reader, int capacity, Fill fill, Function<byte[], @Nullable R> copy) {
         Entry entry = find(key, reader, capacity, it -> loadSpan(key, it, fill));
+        return entry == null ? null : copyFrom(entry, copy);
+    }
+
+    /// As [#read], for a reader that will not continue to the end. It releases a span whose download it has started.
+    <R> @Nullable R readOnce(String key, Runnable reader, int capacity, Fill fill, Function<byte[], @Nullable R> copy) {
+        Entry entry = find(key, reader, capacity, it -> {
+            it.once = true;
+            loadSpan(key, it, fill);
+        });
         if (entry == null) {
             return null;
         }
+        R copied = copyFrom(entry, copy);
+        if (entry.once) {
+            release(key);
+        }
+        return copied;
+    }
+
+    private <R> @Nullable R copyFrom(Entry entry, Function<byte[], @Nullable R> copy) {
         try {
             return copy.apply((byte[]) Objects.requireNonNull(entry.value));
         } finally {
@@ -116,6 +136,36 @@ final class DownloadCache {
                 entry.copying--;
             }
         }
+    }
+
+    /// Whether a read of the span would start no download.
+    synchronized boolean hasSpan(String key) {
+        return loading.containsKey(key) || unread.containsKey(key) || spans.containsKey(key);
+    }
+
+    /// Keeps a description that was derived from a download, like an index.
+    synchronized void put(String key, Object value, long sizeBytes) {
+        if (!descriptions.containsKey(key)) {
+            var entry = new Entry(0);
+            entry.value = value;
+            memory.reserve(entry.bytes);
+            describe(key, entry, sizeBytes);
+        }
+    }
+
+    /// What was [#put]; null if it has been evicted.
+    synchronized @Nullable Object peek(String key) {
+        Entry entry = descriptions.get(key);
+        return entry == null ? null : entry.value;
+    }
+
+    private void describe(String key, Entry entry, long sizeBytes) {
+        long bytes = ENTRY_BYTES + sizeBytes;
+        memory.reserve(bytes - entry.bytes);
+        entry.bytes = bytes;
+        descriptionBytes += bytes;
+        descriptions.put(key, entry);
+        var _ = evictFor(0, 0);
     }
 
     void prefetch(String key, int capacity, Fill fill) {
@@ -268,13 +318,8 @@ final class DownloadCache {
                 if (entry.isSpan() && value != null) {
                     unread.put(key, entry);
                 } else {
-                    long bytes = ENTRY_BYTES + (value == null ? 0 : size.applyAsLong(value));
                     heldBytes -= entry.isSpan() ? entry.bytes : 0;
-                    memory.reserve(bytes - entry.bytes);
-                    entry.bytes = bytes;
-                    descriptionBytes += bytes;
-                    descriptions.put(key, entry);
-                    var _ = evictFor(0, 0);
+                    describe(key, entry, value == null ? 0 : size.applyAsLong(value));
                     entry.waiting.addAll(refused);
                     refused.clear();
                 }

@@ -3,6 +3,7 @@ package io.moldau.broker.component.tier;
 import io.moldau.broker.replica.MemorySource;
 import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.PartitionTier;
+import io.moldau.broker.replica.ReadMode;
 import io.moldau.broker.replica.RemoteLog;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
@@ -30,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -67,7 +69,7 @@ public final class TierReader implements RemoteLog {
 
     @Override
     public @Nullable Batches read(
-            Partition partition, TierPointer tier, long offset, int maxBytes, boolean atLeastOne) {
+            Partition partition, TierPointer tier, long offset, int maxBytes, boolean atLeastOne, ReadMode mode) {
         if (maxBytes <= 0 && !atLeastOne) {
             return null;
         }
@@ -91,11 +93,21 @@ public final class TierReader implements RemoteLog {
             if (number < index.chunks().size()) {
                 Chunk chunk = index.chunks().get(number);
                 ChunkSpan span = span(name, index, number);
+                if (mode == ReadMode.SCATTERED) {
+                    return readScattered(
+                            name,
+                            span,
+                            chunk,
+                            offset,
+                            maxBytes,
+                            reader,
+                            bytes -> batches(bytes, index, offset, maxBytes, atLeastOne));
+                }
                 Batches found = cache.read(
                         span.key(name),
                         reader,
                         capacity(span),
-                        fill(name, span),
+                        fill(name, span.chunks()),
                         bytes -> batches(span.slice(bytes, chunk), index, offset, maxBytes, atLeastOne));
                 if (found != null && number == span.end() - 1) {
                     cache.release(span.key(name));
@@ -120,6 +132,35 @@ public final class TierReader implements RemoteLog {
                 "Offset " + offset + " of " + partition.topicPartition() + " is neither local nor in the tier.");
     }
 
+    /// Downloads a span once, and nothing ahead of it. After its eviction a small read downloads only its blocks.
+    private @Nullable Batches readScattered(
+            String name,
+            ChunkSpan span,
+            Chunk chunk,
+            long offset,
+            int maxBytes,
+            Runnable reader,
+            Function<ByteBuffer, @Nullable Batches> copy) {
+        String key = span.key(name);
+        String blocksKey = key + ".blocks";
+        if (maxBytes <= MAX_EXACT_BYTES && !cache.hasSpan(key) && cache.peek(blocksKey) instanceof SpanBlocks blocks) {
+            List<Chunk> wanted = blocks.from(offset, maxBytes);
+            // The key lacks the size, since the reader may want another one when it returns for the download.
+            return cache.readOnce(
+                    name + "@" + wanted.getFirst().position(),
+                    reader,
+                    Pieces.sizeOf(wanted),
+                    fill(name, wanted),
+                    bytes -> copy.apply(ByteBuffer.wrap(bytes)));
+        }
+        DownloadCache.Fill fill = bytes -> {
+            fill(name, span.chunks()).into(bytes);
+            SpanBlocks blocks = SpanBlocks.of(span, bytes);
+            cache.put(blocksKey, blocks, blocks.heapBytes());
+        };
+        return cache.readOnce(key, reader, capacity(span), fill, bytes -> copy.apply(span.slice(bytes, chunk)));
+    }
+
     /// Equal for all readers of a partition.
     private record Waker(PartitionTier tier) implements Runnable {
         @Override
@@ -138,7 +179,7 @@ public final class TierReader implements RemoteLog {
         int left = count;
         for (int next = from; left > 0 && next < index.chunks().size(); left--) {
             ChunkSpan span = span(name, index, next);
-            cache.prefetch(span.key(name), capacity(span), fill(name, span));
+            cache.prefetch(span.key(name), capacity(span), fill(name, span.chunks()));
             next = span.end();
         }
         return left;
@@ -168,8 +209,8 @@ public final class TierReader implements RemoteLog {
                 : size;
     }
 
-    private DownloadCache.Fill fill(String name, ChunkSpan span) {
-        return bytes -> logged(() -> download(name, span.chunks(), bytes)).run();
+    private DownloadCache.Fill fill(String name, List<Chunk> chunks) {
+        return bytes -> logged(() -> download(name, chunks, bytes)).run();
     }
 
     private byte[] download(String name, List<Chunk> chunks, byte[] target) throws StoreException {

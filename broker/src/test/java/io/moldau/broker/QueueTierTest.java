@@ -1,0 +1,104 @@
+package io.moldau.broker;
+
+import static io.moldau.broker.QueueCluster.HEADERS;
+import static io.moldau.wire.record.QueueHeaders.DELIVER_AT;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.common.TopicPartition;
+import io.moldau.common.memory.MemoryShare;
+import io.moldau.common.memory.MemoryUse;
+import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.concurrent.atomic.DoubleAdder;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// What a work queue downloads for delayed jobs that lie scattered over a tier which is larger than the cache.
+@RunsIn(Part.CI)
+class QueueTierTest {
+    private static final String JOBS = "jobs";
+    private static final int LOG_BYTES = 12 << 20;
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void delayedJobsDownloadTheLogAtMostTwiceMore() throws Exception {
+        assertDownloads(300, 4);
+    }
+
+    /// These need their prefetch to end before they are due.
+    @ParameterizedTest
+    @ValueSource(ints = {1_500, 6_000})
+    @RunsIn(Part.TIER)
+    void soDoJobsThatShareTheirBatches(int count) throws Exception {
+        assertDownloads(count, 1);
+    }
+
+    private void assertDownloads(int count, int others) throws Exception {
+        try (var it = new QueueCluster(directory, 1)) {
+            Node node = it.nodes.node(1);
+            MemoryShare cache = node.memory().share(MemoryUse.TIER_CACHE);
+            cache.reserve(cache.limit() - (3 << 20));
+            it.create(
+                    JOBS,
+                    List.of(1),
+                    Map.of(HEADERS, "true", "remote.storage.enable", "true", "local.retention.bytes", "1"));
+            it.begin(JOBS);
+            List<String> names = sendScattered(it, count, others);
+            var log = Objects.requireNonNull(node.logDirs().get(new TopicPartition(JOBS, 0)));
+            Await.until("local deletion", () -> log.view().localLogStartOffset() > count);
+
+            it.assertDelivers(JOBS, names);
+
+            System.out.println("the log was downloaded " + downloadedBytes(node) / LOG_BYTES + " times");
+            // The scan that finds the jobs may have read the tier too.
+            assertThat(downloadedBytes(node)).isLessThan(3.0 * LOG_BYTES);
+        }
+    }
+
+    /// Each job is followed by so many records for another group.
+    private static List<String> sendScattered(QueueCluster it, int count, int others) {
+        var names = new ArrayList<String>();
+        var random = new Random(1);
+        long firstDueMs = System.currentTimeMillis() + 10_000;
+        Map<String, Object> settings = Map.of("bootstrap.servers", it.nodes.bootstrapServers());
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            for (int i = 0; i < count; i++) {
+                names.add("job-" + i);
+                var job = new ProducerRecord<String, String>(JOBS, names.getLast());
+                job.headers()
+                        .add(
+                                DELIVER_AT,
+                                Long.toString(firstDueMs + random.nextInt(4_000))
+                                        .getBytes(UTF_8));
+                var other = new ProducerRecord<String, String>(JOBS, " ".repeat(LOG_BYTES / count / others));
+                other.headers().add("moldau-group", "other".getBytes(UTF_8));
+                var _ = producer.send(job);
+                for (int n = 0; n < others; n++) {
+                    var _ = producer.send(other);
+                }
+            }
+        }
+        return names;
+    }
+
+    private static double downloadedBytes(Node node) {
+        var bytes = new DoubleAdder();
+        node.report((name, value, _) -> bytes.add(name.equals("moldau_tier_downloaded_bytes_total") ? value : 0));
+        return bytes.sum();
+    }
+}
