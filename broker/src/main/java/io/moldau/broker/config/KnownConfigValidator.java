@@ -107,6 +107,10 @@ public final class KnownConfigValidator implements ConfigValidator {
         if (error != null) {
             return error;
         }
+        if (TopicConfigKeys.INTERNAL_TOPICS.contains(topic) && value(TopicConfigKeys.BACKUP_EXCLUDE, overrides)) {
+            return invalid("The internal topic " + topic + " cannot be excluded from backups: a restore needs its"
+                    + " groups or transactions. Leave out moldau.backup.exclude.");
+        }
         long min = value(TopicConfigKeys.MIN_COMPACTION_LAG_MS, overrides);
         long max = value(TopicConfigKeys.MAX_COMPACTION_LAG_MS, overrides);
         if (min > max) {

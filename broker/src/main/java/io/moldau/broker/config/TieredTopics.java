@@ -13,7 +13,6 @@ import io.moldau.metadata.image.TopicImage;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -81,9 +80,7 @@ public final class TieredTopics {
             return invalid(
                     "remote.storage.enable needs remote.log.storage.system.enable=true and moldau.store.url on all brokers and controllers.");
         }
-        if (value.apply("cleanup.policy").contains("compact")
-                || Set.of("__consumer_offsets", "__transaction_state", "__share_group_state")
-                        .contains(topic)) {
+        if (value.apply("cleanup.policy").contains("compact") || TopicConfigKeys.INTERNAL_TOPICS.contains(topic)) {
             return invalid(
                     "Compacted and internal topics cannot be tiered. Set cleanup.policy=delete, or leave out remote.storage.enable.");
         }

@@ -4,6 +4,7 @@ import io.moldau.common.config.ConfigKey;
 import io.moldau.common.config.ConfigSchema;
 import io.moldau.common.config.ConfigType;
 import java.util.List;
+import java.util.Set;
 
 /// Keys a topic may override. Each names the broker keys that hold when it does not.
 public final class TopicConfigKeys {
@@ -175,6 +176,10 @@ public final class TopicConfigKeys {
             .standInFor("log.roll.ms", "log.roll.hours")
             .describedAs("Age at which a new segment is rolled even if the active one is not full.");
 
+    public static final ConfigKey<Boolean> BACKUP_EXCLUDE = ConfigKey.of("moldau.backup.exclude", ConfigType.bool())
+            .defaultTo(false)
+            .describedAs("Whether backups leave the topic out. Internal topics cannot be excluded.");
+
     public static final ConfigKey<Boolean> DELETE_PROTECTION = ConfigKey.of(
                     "moldau.delete.protection", ConfigType.bool())
             .defaultTo(false)
@@ -238,6 +243,10 @@ public final class TopicConfigKeys {
             .defaultTo(false)
             .describedAs("Whether this topic's segments go to remote storage.");
 
+    /// The coordinators' topics, for which some keys are refused.
+    static final Set<String> INTERNAL_TOPICS =
+            Set.of("__consumer_offsets", "__transaction_state", "__share_group_state");
+
     /// Every key of this area, in the order of the documentation.
     static final List<KnownKey> ALL = List.of(
             KnownKey.used(CLEANUP_POLICY).clusterWide(),
@@ -298,6 +307,7 @@ public final class TopicConfigKeys {
             KnownKey.used(SEGMENT_INDEX_BYTES).clusterWide(),
             KnownKey.used(SEGMENT_JITTER_MS).clusterWide(),
             KnownKey.used(SEGMENT_MS).clusterWide(),
+            KnownKey.used(BACKUP_EXCLUDE).clusterWide(),
             KnownKey.used(DELETE_PROTECTION).clusterWide(),
             KnownKey.used(QueueConfigKeys.HEADERS).clusterWide(),
             KnownKey.used(STORAGE_BUDGET_BYTES).clusterWide(),

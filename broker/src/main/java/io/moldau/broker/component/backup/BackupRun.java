@@ -396,9 +396,10 @@ public final class BackupRun {
         }
         problem = "";
         LOG.info(
-                "Backup complete cut={} partitions={} copiedBytes={}",
+                "Backup complete cut={} partitions={} excludedTopics={} copiedBytes={}",
                 Instant.ofEpochMilli(nameMs),
                 targets.size(),
+                cut.scope.excluded().size(),
                 copiedBytes);
     }
 

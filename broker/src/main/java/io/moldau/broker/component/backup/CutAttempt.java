@@ -2,6 +2,7 @@ package io.moldau.broker.component.backup;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.moldau.broker.config.QueueConfigKeys;
+import io.moldau.broker.config.TopicConfigKeys;
 import io.moldau.broker.coordinator.transaction.TransactionsTopic;
 import io.moldau.common.MoldauVersion;
 import io.moldau.metadata.image.ConfigResource;
@@ -25,7 +26,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /// One attempt to find an end offset for every partition, such that no transaction is torn and no group is ahead of the
@@ -55,9 +55,10 @@ final class CutAttempt {
     private static final int MAX_READS = 20;
 
     final MetadataImage image;
+    final CutTopics scope;
     private final BackupContext context;
     private final long token;
-    private final Set<Integer> leaders = new TreeSet<>();
+    private final Set<Integer> leaders;
     private final Map<Key, Offsets> found = new HashMap<>();
     private boolean paused;
     private int reads;
@@ -66,14 +67,10 @@ final class CutAttempt {
         this.context = context;
         this.image = context.node().image();
         this.token = context.node().platform().random().nextLong();
-        for (TopicImage topic : image.topics().topics()) {
-            topic.partitions().forEach((index, partition) -> {
-                if (!partition.hasLeader()) {
-                    throw Steps.passing(topic.name() + "-" + index + " has no leader.");
-                }
-                leaders.add(partition.leader());
-            });
-        }
+        this.scope = CutTopics.of(
+                image.topics().topics(),
+                topic -> context.node().resolver().ofTopic(TopicConfigKeys.BACKUP_EXCLUDE, topic, image.configs()));
+        this.leaders = scope.leaders();
     }
 
     /// Completes with whether a compaction is still running.
@@ -137,11 +134,12 @@ final class CutAttempt {
 
     private List<Target> targets() {
         var targets = new ArrayList<Target>();
-        for (TopicImage topic : image.topics().topics()) {
+        for (TopicImage topic : scope.included()) {
             topic.partitions().forEach((index, partition) -> {
                 Offsets offsets = found.get(new Key(MetadataRecords.id(topic.id()), index));
                 if (offsets == null || offsets.getLeaderEpoch() != partition.leaderEpoch()) {
-                    throw Steps.passing("The leader of " + topic.name() + "-" + index + " is changing.");
+                    throw Steps.passing("The leader of " + topic.name() + "-" + index + " is changing."
+                            + CutTopics.remedy(topic.name()));
                 }
                 targets.add(new Target(topic.name(), partition.leader(), offsets));
             });
@@ -193,7 +191,7 @@ final class CutAttempt {
     SavedCut.Builder metadata() {
         var cut = SavedCut.newBuilder().setNextProducerId(image.producerIds().nextProducerId());
         Map<String, SavedTopic.Builder> topics = new TreeMap<>();
-        for (TopicImage topic : image.topics().topics()) {
+        for (TopicImage topic : scope.included()) {
             var saved = SavedTopic.newBuilder()
                     .setName(topic.name())
                     .setId(MetadataRecords.id(topic.id()))

@@ -347,6 +347,6 @@ final class PartitionCopy {
 
     private ApiException failed(String reason) {
         return Steps.passing("Cannot copy " + target + " at offset " + position + " from broker " + target.leader()
-                + ": " + reason + ".");
+                + ": " + reason + "." + CutTopics.remedy(target.topic()));
     }
 }

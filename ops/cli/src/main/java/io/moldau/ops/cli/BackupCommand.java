@@ -152,6 +152,14 @@ final class BackupCommand {
         return new BackupState(BackupRecord.getDefaultInstance(), restore).restoreProblem();
     }
 
+    private static Map<String, Object> json(BackupStatusResponse status, ExcludedTopics excluded) {
+        Map<String, Object> value = json(status);
+        if (excluded.names() != null) {
+            value.put("excludedTopics", excluded.names());
+        }
+        return value;
+    }
+
     private static Map<String, Object> json(BackupStatusResponse status) {
         BackupRecord backup = status.getBackup();
         RestoreRecord restore = status.getRestore();
@@ -206,7 +214,8 @@ final class BackupCommand {
                         "The backup failed: " + (problem.isEmpty() ? "the broker's log has the cause." : problem),
                         "Remove the cause and run 'moldau backup create'; it continues from what was copied.");
             }
-            print(json(status), backupText(status));
+            var excluded = ExcludedTopics.of(cluster);
+            print(json(status, excluded), backupText(status) + excluded.text());
             return DONE;
         }
     }
@@ -226,7 +235,8 @@ final class BackupCommand {
             String restore = status.getRestore().getAttempt() == 0
                     ? ""
                     : "\n" + restoreText(status) + "\n" + restoreProblem(status.getRestore());
-            print(json(status), (backupText(status) + restore).strip());
+            var excluded = ExcludedTopics.of(cluster);
+            print(json(status, excluded), (backupText(status) + excluded.text() + restore).strip());
             return DONE;
         }
     }
