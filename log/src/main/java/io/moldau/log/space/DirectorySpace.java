@@ -415,6 +415,20 @@ public final class DirectorySpace {
         return usable - next - marks.reserveBytes();
     }
 
+    /// How much followers can write before they pause. Unlimited without a full mark, since only a failed write then
+    /// pauses them.
+    public long bytesForReplication() throws IOException {
+        SpaceMarks marks = marks(storage.totalBytes(path));
+        return marks.fullBytes() == 0
+                ? Long.MAX_VALUE
+                : Math.max(0, storage.usableBytes(path) - marks.replicationMarginBytes());
+    }
+
+    /// Equal for directories that are known to share their free space.
+    public String volume() {
+        return deviceId.isEmpty() ? path.toString() : deviceId;
+    }
+
     /// Leaves the reserve as it is while that is false. Under a quota that the free space does not show, writing the
     /// reserve takes all space for a moment, which would end a controller in its first election.
     public void reserveOnlyIf(BooleanSupplier controllerHasStarted) {

@@ -48,6 +48,7 @@ public final class BackupComponent implements Component, MetadataPublisher {
     private final CutService cuts;
     private final BackupWatch watch;
     private final AtomicBoolean busy = new AtomicBoolean();
+    private final AtomicBoolean spaceChecked = new AtomicBoolean();
     private volatile long endedMs;
 
     /// The phase in the last image that the partitions have applied. The node's image is visible earlier.
@@ -156,7 +157,7 @@ public final class BackupComponent implements Component, MetadataPublisher {
             Set<Integer> awaited = RestoreCalls.awaitedBrokers(image);
             if (!awaited.isEmpty()) {
                 return awaited.contains(node.nodeId()) && appliedPhase == Phase.LOADING
-                        ? new ReplicaLoader(context, partitions, restore).run()
+                        ? new ReplicaLoader(context, partitions, restore, spaceChecked).run()
                         : null;
             }
         }

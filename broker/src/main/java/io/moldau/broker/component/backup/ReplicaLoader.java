@@ -25,7 +25,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /// Fills this broker's replicas from the store while they have no leader. It goes on from each log's end, so a restart
@@ -40,11 +42,17 @@ public final class ReplicaLoader {
     private final RestoreRecord state;
     private final Steps steps;
     private final List<Replica> replicas = new ArrayList<>();
+
+    /// Outlives this loader. The check reads all pages of all chains, which a retry should not wait for again.
+    private final AtomicBoolean spaceChecked;
+
     private long totalOffsets;
     private long loadedOffsets;
     private long reportedMs;
 
-    public ReplicaLoader(BackupContext context, PartitionRegistry partitions, RestoreRecord state) {
+    public ReplicaLoader(
+            BackupContext context, PartitionRegistry partitions, RestoreRecord state, AtomicBoolean spaceChecked) {
+        this.spaceChecked = spaceChecked;
         this.context = context;
         this.partitions = partitions;
         this.state = state;
@@ -55,6 +63,7 @@ public final class ReplicaLoader {
     public CompletableFuture<?> run() {
         reportedMs = context.nowMs();
         return steps.run(this::findReplicas)
+                .thenCompose(_ -> spaceChecked.get() ? CompletableFuture.completedFuture(null) : awaitSpace())
                 .thenCompose(_ -> steps.each(replicas, this::load))
                 .handle((_, failure) -> failure == null ? "" : Steps.describe(failure))
                 .thenCompose(problem -> report(problem.isEmpty(), problem));
@@ -75,11 +84,34 @@ public final class ReplicaLoader {
         }
     }
 
+    /// Reports a shortage for as long as it lasts.
+    private CompletableFuture<Void> awaitSpace() {
+        var space = new RestoreSpace();
+        return steps.each(replicas, replica -> steps.run(() -> measure(replica, space)))
+                .thenCompose(_ -> steps.repeat(() -> {
+                    Optional<String> shortage = space.shortage();
+                    spaceChecked.set(shortage.isEmpty());
+                    return report(false, shortage.orElse(""))
+                            .thenCompose(_ -> shortage.isPresent() ? steps.pause(REPORT_MS) : Steps.END);
+                }));
+    }
+
+    private void measure(Replica replica, RestoreSpace space) throws StoreException {
+        Partition partition = partitions.online(replica.name());
+        SavedChain chain = replica.chain();
+        long offset = Math.max(partition.logEndOffset(), chain.getStartOffset());
+        space.add(partition.log().space(), context.store().pieces(prefix(chain), chain, offset, _ -> true), offset);
+    }
+
+    private String prefix(SavedChain chain) {
+        return BackupStore.prefix(RestoreRun.nameOf(state).source(), chain);
+    }
+
     private CompletableFuture<?> load(Replica replica) {
         Partition partition = partitions.online(replica.name());
         SavedChain chain = replica.chain();
         var term = new FollowerTerm(PartitionRegistration.NO_LEADER, partition.leaderEpoch());
-        String prefix = BackupStore.prefix(RestoreRun.nameOf(state).source(), chain);
+        String prefix = prefix(chain);
         long before = loadedOffsets;
         var pieces = new ArrayList<SavedRange>();
         CompletableFuture<?> started = partition.logEndOffset() < chain.getStartOffset()
