@@ -72,7 +72,7 @@ public final class BackupComponent implements Component, MetadataPublisher {
                                 "backup",
                                 node.platform().brokers(),
                                 node::image));
-        Executor threads = store.isPresent() ? node.tasks().pool("backup", 3) : node.background();
+        Executor threads = store.isPresent() ? node.tasks().pool("backup", ReplicaLoader.LANES + 1) : node.background();
         var steps = node.closings().opened("backups", new Steps(threads, node.time(), node.timer()));
         this.context = new BackupContext(node, store.map(BackupStore::new), steps, links, brokerEpoch);
         this.watch = new BackupWatch(store.isPresent());

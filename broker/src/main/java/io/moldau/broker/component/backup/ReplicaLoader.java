@@ -28,12 +28,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// Fills this broker's replicas from the store while they have no leader. It goes on from each log's end, so a restart
-/// loses little. Owned by its steps.
+/// loses little. Each replica is owned by the steps of its lane.
 public final class ReplicaLoader {
+    /// Replicas that load at once. Each blocks one thread while it waits for the store.
+    static final int LANES = 8;
+
     private static final long REPORT_MS = 1_000;
+    private static final long MEMORY_WAIT_MS = 5;
 
     private record Replica(TopicPartition name, SavedChain chain) {}
 
@@ -47,7 +55,8 @@ public final class ReplicaLoader {
     private final AtomicBoolean spaceChecked;
 
     private long totalOffsets;
-    private long loadedOffsets;
+    private final AtomicLong loadedOffsets = new AtomicLong();
+    private final AtomicReference<@Nullable Throwable> firstFailure = new AtomicReference<>();
     private long reportedMs;
 
     public ReplicaLoader(
@@ -64,7 +73,7 @@ public final class ReplicaLoader {
         reportedMs = context.nowMs();
         return steps.run(this::findReplicas)
                 .thenCompose(_ -> spaceChecked.get() ? CompletableFuture.completedFuture(null) : awaitSpace())
-                .thenCompose(_ -> steps.each(replicas, this::load))
+                .thenCompose(_ -> steps.each(replicas, LANES, this::loadOrStopAll))
                 .handle((_, failure) -> failure == null ? "" : Steps.describe(failure))
                 .thenCompose(problem -> report(problem.isEmpty(), problem));
     }
@@ -87,7 +96,7 @@ public final class ReplicaLoader {
     /// Reports a shortage for as long as it lasts.
     private CompletableFuture<Void> awaitSpace() {
         var space = new RestoreSpace();
-        return steps.each(replicas, replica -> steps.run(() -> measure(replica, space)))
+        return steps.each(replicas, LANES, replica -> steps.run(() -> measure(replica, space)))
                 .thenCompose(_ -> steps.repeat(() -> {
                     Optional<String> shortage = space.shortage();
                     spaceChecked.set(shortage.isEmpty());
@@ -112,7 +121,8 @@ public final class ReplicaLoader {
         SavedChain chain = replica.chain();
         var term = new FollowerTerm(PartitionRegistration.NO_LEADER, partition.leaderEpoch());
         String prefix = prefix(chain);
-        long before = loadedOffsets;
+        var counted = new AtomicLong(chain.getStartOffset());
+        LongConsumer reached = offset -> loadedOffsets.addAndGet(offset - counted.getAndSet(offset));
         var pieces = new ArrayList<SavedRange>();
         CompletableFuture<?> started = partition.logEndOffset() < chain.getStartOffset()
                 ? change(partition, done -> partition.startAgainAsFollower(term, chain.getStartOffset(), done))
@@ -122,10 +132,8 @@ public final class ReplicaLoader {
                 .thenCompose(_ -> steps.each(
                         pieces,
                         piece -> load(partition, term, prefix, piece).thenCompose(_ -> {
-                            loadedOffsets = before + piece.getEndOffset() - chain.getStartOffset();
-                            return Math.abs(context.nowMs() - reportedMs) < REPORT_MS
-                                    ? Steps.END
-                                    : report(false, "").thenApply(_ -> true);
+                            reached.accept(piece.getEndOffset());
+                            return claimReport() ? report(false, "").thenApply(_ -> true) : Steps.END;
                         })))
                 .thenCompose(_ -> append(partition, term, ByteBuffer.allocate(0)))
                 .thenCompose(_ -> steps.run(() -> {
@@ -136,27 +144,60 @@ public final class ReplicaLoader {
                     if (partition.log().hasFiles()) {
                         partition.log().flush();
                     }
-                    loadedOffsets = before + chain.getEndOffset() - chain.getStartOffset();
+                    reached.accept(chain.getEndOffset());
                 }));
+    }
+
+    /// Ends the other lanes with the same cause, so that its report does not wait for their replicas.
+    private CompletableFuture<?> loadOrStopAll(Replica replica) {
+        return Steps.END.thenCompose(_ -> load(replica)).whenComplete((_, failure) -> {
+            if (failure != null) {
+                firstFailure.compareAndSet(null, Steps.cause(failure));
+            }
+        });
     }
 
     private CompletableFuture<Void> load(Partition partition, FollowerTerm term, String prefix, SavedRange piece) {
         var chunks = new ArrayDeque<PieceIndex.Chunk>();
         return steps.run(() -> chunks.addAll(context.store().chunks(prefix, piece)))
                 .thenCompose(_ -> steps.repeat(() -> {
-                    PieceIndex.Chunk chunk = chunks.pollFirst();
-                    if (chunk == null) {
+                    Throwable failure = firstFailure.get();
+                    if (failure != null) {
+                        return CompletableFuture.failedFuture(failure);
+                    }
+                    if (chunks.isEmpty()) {
                         return Steps.END;
                     }
-                    ByteBuffer bytes = context.store().batches(prefix, piece, chunk);
-                    var batches = new RecordBatches(bytes.duplicate());
-                    while (batches.next() && batches.batch().nextOffset() <= partition.logEndOffset()) {
-                        bytes.position(batches.nextPosition());
+                    int size = chunks.getFirst().size();
+                    if (!context.memory().tryReserveOrAlone(size)) {
+                        return steps.pause(MEMORY_WAIT_MS);
                     }
-                    CompletableFuture<Boolean> appended = append(partition, term, bytes.slice());
-                    context.memory().reserve(chunk.size());
-                    return appended.whenComplete((_, _) -> context.memory().release(chunk.size()));
+                    return load(partition, term, prefix, piece, chunks.removeFirst())
+                            .whenComplete((_, _) -> context.memory().release(size));
                 }));
+    }
+
+    /// Never throws, so that the caller always releases the chunk's memory.
+    private CompletableFuture<Boolean> load(
+            Partition partition, FollowerTerm term, String prefix, SavedRange piece, PieceIndex.Chunk chunk) {
+        try {
+            ByteBuffer bytes = context.store().batches(prefix, piece, chunk);
+            var batches = new RecordBatches(bytes.duplicate());
+            while (batches.next() && batches.batch().nextOffset() <= partition.logEndOffset()) {
+                bytes.position(batches.nextPosition());
+            }
+            return append(partition, term, bytes.slice());
+        } catch (StoreException | RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private synchronized boolean claimReport() {
+        boolean due = Math.abs(context.nowMs() - reportedMs) >= REPORT_MS;
+        if (due) {
+            reportedMs = context.nowMs();
+        }
+        return due;
     }
 
     /// All records of a cut are committed, so the high watermark follows the log's end.
@@ -183,13 +224,12 @@ public final class ReplicaLoader {
     }
 
     private CompletableFuture<BackupStatusResponse> report(boolean complete, String problem) {
-        reportedMs = context.nowMs();
         return context.advance(
                 state,
                 AdvanceRestoreRequest.newBuilder()
                         .setProblem(problem)
                         .setLoad(RestoreRecord.Load.newBuilder()
-                                .setLoadedOffsets(loadedOffsets)
+                                .setLoadedOffsets(loadedOffsets.get())
                                 .setTotalOffsets(totalOffsets)
                                 .setComplete(complete)));
     }

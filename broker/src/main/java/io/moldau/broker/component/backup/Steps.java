@@ -10,6 +10,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 
@@ -79,6 +80,23 @@ public final class Steps implements Executor, AutoCloseable {
     <T> CompletableFuture<Void> each(List<T> items, Function<T, CompletableFuture<?>> work) {
         Iterator<T> rest = items.iterator();
         return repeat(() -> rest.hasNext() ? work.apply(rest.next()).thenApply(_ -> true) : END);
+    }
+
+    /// Starts the items in order, with up to `lanes` in progress, and none after a failure. Completes only when all
+    /// that
+    /// were started have ended, so that a retry never overlaps them.
+    <T> CompletableFuture<Void> each(List<T> items, int lanes, Function<T, CompletableFuture<?>> work) {
+        var rest = new ConcurrentLinkedQueue<>(items);
+        var running = new CompletableFuture<?>[lanes];
+        for (int lane = 0; lane < lanes; lane++) {
+            running[lane] = repeat(() -> {
+                        T item = rest.poll();
+                        return item == null ? END : work.apply(item).thenApply(_ -> true);
+                    })
+                    // A lane ends only when no item is left or one has failed.
+                    .whenComplete((_, _) -> rest.clear());
+        }
+        return CompletableFuture.allOf(running);
     }
 
     /// Completes with true.

@@ -6,6 +6,8 @@ import io.moldau.broker.Node;
 import io.moldau.broker.NodeServices;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.common.FaultHandler;
+import io.moldau.common.memory.MemoryBudget;
+import io.moldau.common.memory.MemoryUse;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.NioLogStorage;
 import io.moldau.ops.node.NodeProcess;
@@ -18,7 +20,9 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -79,6 +83,27 @@ class LoadingBackupIT {
 
             moldau("configs set broker default moldau.storage.full.bytes=0").succeeded();
             awaitRestore();
+        }
+    }
+
+    @Test
+    void aMissingObjectIsReportedAndLeavesNoMemoryReserved() throws Exception {
+        Path piece;
+        try (Stream<Path> files = Files.walk(folder.resolve("backups"))) {
+            piece = files.min(Comparator.comparingLong(
+                            file -> Math.abs(file.toFile().length() - 500_000)))
+                    .orElseThrow();
+        }
+        Path away = Files.move(piece, folder.resolve("away"));
+        // The backup's share then holds fewer chunks than there are lanes.
+        var memory = new MemoryBudget(64 * MIB, 256 * MIB);
+        try (Node _ = start("restored", NodeServices.real().withMemory(memory))) {
+            assertThat(moldau("backup restore").output())
+                    .contains(piece.getFileName().toString());
+
+            Files.move(away, piece);
+            awaitRestore();
+            assertThat(memory.share(MemoryUse.BACKUP).used()).isZero();
         }
     }
 
