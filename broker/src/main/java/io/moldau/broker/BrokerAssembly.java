@@ -43,7 +43,6 @@ import io.moldau.broker.request.RequestRouter;
 import io.moldau.broker.share.ShareGroupState;
 import io.moldau.common.Endpoint;
 import io.moldau.common.MoldauVersion;
-import io.moldau.log.dir.LogDirState;
 import io.moldau.log.dir.LogDirs;
 import io.moldau.log.dir.LogRecovery;
 import io.moldau.metadata.image.publisher.MetadataPublisher;
@@ -128,13 +127,7 @@ public final class BrokerAssembly {
                 new SilenceComponent(node, replicas.partitions().peerActivity(), epoch),
                 new LoadComponent(node, logs, replicas.partitions(), epoch),
                 new TierComponent(
-                        node,
-                        stores.tier(),
-                        logs.directories().stream().map(LogDirState::path).toList(),
-                        replicas.partitions(),
-                        holds,
-                        epoch,
-                        base.seen()::position),
+                        node, stores.tier(), logs, replicas.partitions(), holds, epoch, base.seen()::position),
                 backup,
                 new TrashComponent(node, logs),
                 new MaintenanceComponent(node, logs, holds),

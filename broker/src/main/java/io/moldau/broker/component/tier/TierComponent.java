@@ -11,6 +11,8 @@ import io.moldau.broker.task.Worker;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.common.memory.MemoryUse;
 import io.moldau.log.RemovalGate;
+import io.moldau.log.dir.LogDirState;
+import io.moldau.log.dir.LogDirs;
 import io.moldau.log.store.ObjectStore;
 import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataImage;
@@ -36,13 +38,13 @@ public final class TierComponent implements Component {
     public TierComponent(
             NodeContext node,
             Optional<ObjectStore> store,
-            List<Path> directories,
+            LogDirs logs,
             PartitionRegistry partitions,
             RemovalGate gate,
             LongSupplier brokerEpoch,
             Supplier<MetadataPosition> seen) {
         this.node = node;
-        this.directories = directories;
+        this.directories = logs.directories().stream().map(LogDirState::path).toList();
         if (store.isEmpty() || !node.config().get(TieredStorageKeys.SYSTEM_ENABLE)) {
             this.shared = null;
             return;
@@ -61,6 +63,7 @@ public final class TierComponent implements Component {
                 new StoreUpkeep(node, tiers, ownership),
                 new TierLeaders(node.hazards()),
                 new UploadQuota(),
+                new DirectoryTurns(logs::stalled),
                 partitions,
                 gate);
     }

@@ -41,6 +41,7 @@ final class TierTask implements Task {
             StoreUpkeep upkeep,
             TierLeaders leaders,
             UploadQuota quota,
+            DirectoryTurns turns,
             PartitionRegistry partitions,
             RemovalGate gate) {}
 
@@ -51,6 +52,7 @@ final class TierTask implements Task {
     private final StoreUpkeep upkeep;
     private final TierLeaders leaders;
     private final UploadQuota quota;
+    private final DirectoryTurns turns;
     private final PartitionRegistry partitions;
     private final RemovalGate gate;
     private final long intervalNanos;
@@ -71,6 +73,7 @@ final class TierTask implements Task {
         this.upkeep = shared.upkeep();
         this.leaders = shared.leaders();
         this.quota = shared.quota();
+        this.turns = shared.turns();
         this.partitions = shared.partitions();
         this.gate = shared.gate();
         this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(node.config().get(TieredStorageKeys.TASK_INTERVAL_MS));
@@ -81,6 +84,9 @@ final class TierTask implements Task {
 
     @Override
     public long step(Pace pace) {
+        if (round.isEmpty() && !turns.tryBegin(directory)) {
+            return BUSY_NANOS;
+        }
         Partition partition = round.poll();
         updateQuota();
         try {
@@ -100,6 +106,7 @@ final class TierTask implements Task {
         if (!round.isEmpty()) {
             return 0;
         }
+        turns.end(directory);
         long due = busy ? BUSY_NANOS : quota.waitNanos();
         return due > 0 ? Math.min(due, intervalNanos) : intervalNanos;
     }
