@@ -14,6 +14,7 @@ import java.util.Set;
 final class IdExpiry {
     private static final int STEP_IDS = 5_000;
     private static final int STEP_TOMBSTONE_BYTES = 128 << 10;
+    private static final long REFUSAL_INTERVAL_MS = 60_000;
     private static final String START = "";
 
     private static final Completion NEXT_STEP = new Completion() {
@@ -36,6 +37,8 @@ final class IdExpiry {
     /// Where the next step begins.
     private String next = START;
 
+    private long nextRefusalPassMs = Long.MIN_VALUE;
+
     IdExpiry(TransactionTable table, TransactionCoordinatorConfig config, TransactionMetrics metrics) {
         this.table = table;
         this.config = config;
@@ -46,6 +49,17 @@ final class IdExpiry {
     CoordinatorResult.Builder scheduled() {
         return new CoordinatorResult.Builder()
                 .schedule(new TransactionTimer.Expiration(), config.expirationCheckIntervalMs());
+    }
+
+    /// A result that may have the timer for a pass now. Otherwise expired ids would lock out new ones until the next
+    /// pass, which is an hour after a load.
+    CoordinatorResult.Builder afterRefusal(long nowMs) {
+        var out = new CoordinatorResult.Builder();
+        if (nowMs < nextRefusalPassMs) {
+            return out;
+        }
+        nextRefusalPassMs = nowMs + REFUSAL_INTERVAL_MS;
+        return out.schedule(new TransactionTimer.Expiration(), 0);
     }
 
     CoordinatorResult step(long nowMs) {

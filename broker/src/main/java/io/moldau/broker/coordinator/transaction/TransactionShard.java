@@ -189,7 +189,9 @@ public final class TransactionShard implements CoordinatorShard {
                 error -> reply.complete(ProducerAnswer.failed(error)));
         if (state == null) {
             if (transactions.size() >= config.maxTransactionalIds() || !transactions.admits(Claim.NEW, id, Set.of())) {
-                return refused(reply, Errors.COORDINATOR_NOT_AVAILABLE);
+                return expiry.afterRefusal(nowMs)
+                        .answer(reply, ProducerAnswer.failed(Errors.COORDINATOR_NOT_AVAILABLE))
+                        .build();
             }
             return freshId == NO_ID
                     ? fetchId(wanted)

@@ -76,6 +76,21 @@ class ManyIdsTest {
     }
 
     @Test
+    void expiredIdsLockOutNoNewOneAfterALoad() {
+        fill();
+        it.shell().advance(CONFIG.expirationMs() - 1L);
+        it.shell().restart(true);
+        it.shard().settle();
+        it.shell().advance(1);
+        assertThat(it.init("the-next-sink", null).get().error()).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
+
+        it.shell().advance(0);
+        it.shard().settle();
+
+        init("the-next-sink");
+    }
+
+    @Test
     void onlyMemoryBoundsTheIdsOfAShard() {
         var large = loadedWith(250_000);
 
