@@ -76,7 +76,11 @@ public final class ControllerDurability {
     }
 
     private void request(ControllerRegistration controller) {
-        Endpoint listener = controller.listeners().getFirst();
+        String name = node.config().controllerListener().listenerName();
+        Endpoint listener = controller.listeners().stream()
+                .filter(it -> it.listenerName().equals(name))
+                .findFirst()
+                .orElse(controller.listeners().getFirst());
         var request = new DescribeConfigsRequestData()
                 .setResources(List.of(new DescribeConfigsResource()
                         .setResourceType(ConfigResource.Type.BROKER.code())
