@@ -67,11 +67,13 @@ import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
@@ -548,15 +550,31 @@ final class AdminCluster implements Cluster {
 
     @Override
     public List<Transaction> transactions() {
-        List<String> ids =
-                calls
-                        .feature(
-                                NO_TRANSACTIONS,
-                                "the list of transactions",
-                                admin.listTransactions().all())
-                        .stream()
-                        .map(TransactionListing::transactionalId)
-                        .toList();
+        var listing = admin.listTransactions().all();
+        try {
+            return described(listing);
+        } catch (ToolException e) {
+            var done = listing.toCompletionStage().toCompletableFuture();
+            if (done.isCompletedExceptionally() && done.exceptionNow() instanceof InvalidRequestException) {
+                throw new ToolException(
+                        "A broker has more transactional ids than it can list.",
+                        "Give a transactional id, --producer-id or --partition.",
+                        e);
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public List<Transaction> transactionsOf(long producerId) {
+        return described(admin.listTransactions(new ListTransactionsOptions().filterProducerIds(List.of(producerId)))
+                .all());
+    }
+
+    private List<Transaction> described(KafkaFuture<Collection<TransactionListing>> listing) {
+        List<String> ids = calls.feature(NO_TRANSACTIONS, "the list of transactions", listing).stream()
+                .map(TransactionListing::transactionalId)
+                .toList();
         if (ids.isEmpty()) {
             return List.of();
         }

@@ -168,6 +168,9 @@ public interface Cluster extends AutoCloseable {
     /// Those that coordinators know of, with all that they say of them.
     List<Transaction> transactions();
 
+    /// The same for one producer. A cluster can hold more ids than it can list.
+    List<Transaction> transactionsOf(long producerId);
+
     /// A transactional id that is not known is a failure.
     Transaction transaction(String id);
 

@@ -235,14 +235,9 @@ final class ExplainCommand {
             Long producer = producerId;
             if (where != null) {
                 TopicPartition of = Given.partition(where);
-                Map<Long, Transaction> known = TransactionExplanation.byProducer(cluster.transactions());
-                ExplainCommand.explain(
-                        this,
-                        "partition " + of,
-                        TransactionExplanation.partition(
-                                of, held(cluster, List.of(of)).get(of), known, now));
+                ExplainCommand.explain(this, "partition " + of, ofPartition(cluster, of, now));
             } else if (producer != null) {
-                Transaction found = TransactionExplanation.byProducer(cluster.transactions())
+                Transaction found = TransactionExplanation.byProducer(cluster.transactionsOf(producer))
                         .get(producer);
                 if (found == null) {
                     throw new ToolException(
@@ -258,6 +253,26 @@ final class ExplainCommand {
                 list(cluster.transactions(), now);
             }
             return DONE;
+        }
+
+        /// A transaction that ends between the two requests looks like one that no coordinator knows, so a problem
+        /// counts only if the last stable offset has not passed it meanwhile.
+        private static List<Finding> ofPartition(Cluster cluster, TopicPartition of, long now) {
+            Held held = held(cluster, List.of(of)).get(of);
+            OpenProducer first = held == null ? null : held.first();
+            if (held == null || first == null) {
+                return TransactionExplanation.partition(of, held, Map.of(), now);
+            }
+            Map<Long, Transaction> known =
+                    TransactionExplanation.byProducer(cluster.transactionsOf(first.producerId()));
+            List<Finding> findings = TransactionExplanation.partition(of, held, known, now);
+            if (Finding.worst(findings) == Finding.Severity.PROBLEM
+                    && held(cluster, List.of(of)).get(of) instanceof Held later
+                    && later.stable() > first.start().orElseThrow()) {
+                return List.of(Finding.ok("Transactions are ending in " + of
+                        + ": read_committed consumers can read up to " + later.stable() + ", of " + later.end() + "."));
+            }
+            return findings;
         }
 
         private static void told(ClusterCommand command, Transaction found, Map<TopicPartition, Held> held, long now) {

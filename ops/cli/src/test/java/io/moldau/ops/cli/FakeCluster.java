@@ -225,6 +225,11 @@ public class FakeCluster implements Cluster {
     }
 
     @Override
+    public List<Transaction> transactionsOf(long producerId) {
+        return transactions.stream().filter(it -> it.producerId() == producerId).toList();
+    }
+
+    @Override
     public Transaction transaction(String id) {
         return transactions.stream()
                 .filter(transaction -> transaction.id().equals(id))

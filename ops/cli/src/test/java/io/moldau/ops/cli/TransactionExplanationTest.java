@@ -148,6 +148,32 @@ class TransactionExplanationTest {
     }
 
     @Test
+    void aPartitionIsExplainedWithoutAllIdsAndATransactionThatJustEndedDoesNotHang() {
+        var cluster = new FakeCluster() {
+            @Override
+            public List<Transaction> transactions() {
+                throw new ToolException("There are too many ids.", "");
+            }
+
+            @Override
+            public List<Transaction> transactionsOf(long producerId) {
+                stable.put(ORDERS, producerId == 4001 ? 9L : 4L);
+                return List.of();
+            }
+        };
+        cluster.withBrokers(1).ends.put(ORDERS, 9L);
+        for (long producerId : List.of(4001L, 4002L)) {
+            cluster.stable.put(ORDERS, 4L);
+            cluster.producers.put(ORDERS, List.of(producer(producerId, 4)));
+            var typed = new Typed(cluster);
+
+            var _ = typed.run("explain transaction --partition orders-0");
+
+            assertThat(typed.out()).contains(producerId == 4001 ? "Transactions are ending" : "hanging transaction");
+        }
+    }
+
+    @Test
     void errorsAreExplainedByNameNumberAndException() {
         var typed = new Typed(new FakeCluster());
         for (String name : List.of("RECORD_TOO_LARGE", "10", "RecordTooLargeException", "message_too_large")) {

@@ -55,8 +55,7 @@ public final class TransactionExplanation {
         }
 
         /// Whose transaction began first, null if nobody's is open.
-        @Nullable
-        OpenProducer first() {
+        public @Nullable OpenProducer first() {
             return open.stream()
                     .min(Comparator.comparingLong(producer -> producer.start().orElse(Long.MAX_VALUE)))
                     .orElse(null);
