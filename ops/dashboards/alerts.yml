@@ -744,7 +744,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} reports that the cluster lacks a current backup"
-          description: "Backups fail, do not start, or take too long. `moldau doctor` has the cause and the remedy."
+          description: "Backups fail, do not start, or take too long. `moldau doctor` says which, and `moldau backup status` has the cause of a failure."
           runbook_url: "ops/docs/operations.md#moldaubackupstalled"
       - alert: MoldauRestoreUnfinished
         expr: "moldau_backup_restore_unfinished > 0"

@@ -1779,7 +1779,7 @@ tests:
               instance: "a:9644"
             exp_annotations:
               summary: "a:9644 reports that the cluster lacks a current backup"
-              description: "Backups fail, do not start, or take too long. `moldau doctor` has the cause and the remedy."
+              description: "Backups fail, do not start, or take too long. `moldau doctor` says which, and `moldau backup status` has the cause of a failure."
               runbook_url: "ops/docs/operations.md#moldaubackupstalled"
   - interval: 30s
     name: MoldauRestoreUnfinished

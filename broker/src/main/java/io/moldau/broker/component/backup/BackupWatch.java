@@ -34,8 +34,10 @@ final class BackupWatch {
         failed = !backup.getProblem().isEmpty() && (failed || !backup.hasRun());
         dataSinceMs = hasData ? OptionalLong.of(dataSinceMs.orElse(nowMs)) : OptionalLong.empty();
         if (failed) {
-            return Optional.of(newest(backup) + " The last backup failed or is incomplete: " + backup.getProblem()
-                    + " Remove the cause, then run 'moldau backup create'.");
+            // Without the cause: `/ready` needs no login, and a store's own error text can name accounts.
+            return Optional.of(
+                    newest(backup) + " The last backup failed or is incomplete. 'moldau backup status' has the"
+                            + " cause and the remedy.");
         }
         if (!hasData || !isOverdue(backup, intervalMs, nowMs)) {
             return Optional.empty();

@@ -83,8 +83,7 @@ public final class Steps implements Executor, AutoCloseable {
     }
 
     /// Starts the items in order, with up to `lanes` in progress, and none after a failure. Completes only when all
-    /// that
-    /// were started have ended, so that a retry never overlaps them.
+    /// that were started have ended, so that a retry never overlaps them.
     <T> CompletableFuture<Void> each(List<T> items, int lanes, Function<T, CompletableFuture<?>> work) {
         var rest = new ConcurrentLinkedQueue<>(items);
         var running = new CompletableFuture<?>[lanes];

@@ -20,8 +20,10 @@ class BackupWatchTest {
         BackupRecord failed = CUT_AT_0.toBuilder().setProblem("Access denied.").build();
 
         assertThat(hazard(running(failed), INTERVAL, 1)).isEmpty();
-        assertThat(hazard(failed, INTERVAL, 2)).contains("Access denied.", "moldau backup create");
-        assertThat(hazard(running(failed), INTERVAL, 3)).contains("Access denied.");
+        assertThat(hazard(failed, INTERVAL, 2))
+                .contains("backup failed", "moldau backup status")
+                .doesNotContain("Access denied.");
+        assertThat(hazard(running(failed), INTERVAL, 3)).contains("backup failed");
         assertThat(hazard(CUT_AT_0, INTERVAL, 4)).isEmpty();
         assertThat(hazard(running(failed), INTERVAL, 5)).isEmpty();
     }

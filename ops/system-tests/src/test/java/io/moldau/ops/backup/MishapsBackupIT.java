@@ -93,8 +93,8 @@ class MishapsBackupIT {
     void doctorNamesAFailedBackupUntilOneSucceeds() throws Exception {
         Path away = Files.move(store(), folder.resolve("away"));
         cluster("create");
-        Await.until("doctor has the cause", Duration.ofSeconds(60), () -> doctor().contains("does not find the cut"));
-        assertThat(doctor()).contains("moldau backup create");
+        Await.until("doctor reports it", Duration.ofSeconds(60), () -> doctor().contains("moldau backup status"));
+        assertThat(cluster("status").output()).contains("does not find the cut", "moldau backup create");
         assertThat(node.hazards().blocksReadiness()).isFalse();
 
         Files.move(away, store());
