@@ -241,7 +241,8 @@ final class QueueReader {
     Prefetched prefetch(long[] offsets, int from) {
         var wanted = new ArrayList<RecordFacts>();
         for (int i = from; i < Math.min(offsets.length, from + PREFETCH_RECORDS); i++) {
-            wanted.add(new RecordFacts(offsets[i], 0, 0, -1, -1, RecordFacts.NEVER));
+            // They are delayed; the time does not matter here.
+            wanted.add(new RecordFacts(offsets[i], 0, 0, -1, 0, RecordFacts.NEVER));
         }
         Delivery read = deliver(wanted, PREFETCH_BYTES, List.of());
         boolean downloading = read.paused() > 0 && read.failure() == null;
@@ -345,11 +346,13 @@ final class QueueReader {
     ///
     /// @param bytes enough for them; 1 reads one batch
     /// @param end the index of the next wanted record
-    private record Run(long offset, int bytes, int end) {}
+    /// @param scattered whether it begins with a delayed record. Others are taken in order, so reading ahead pays
+    private record Run(long offset, int bytes, int end, boolean scattered) {}
 
     private Run runAt(List<RecordFacts> wanted, int from) {
         long offset = wanted.get(from).offset();
-        boolean remote = partition.tier().isRemote(offset);
+        boolean scattered = wanted.get(from).isDelayed();
+        boolean remote = scattered && partition.tier().isRemote(offset);
         long bytes = 1;
         int i = from + 1;
         for (; i < wanted.size() && bytes < READ_BYTES; i++) {
@@ -359,7 +362,7 @@ final class QueueReader {
             }
             bytes += (distance + (i == from + 1 ? 1 : 0)) * (sizeOf(wanted.get(i)) + RecordBatch.HEADER_SIZE);
         }
-        return new Run(offset, (int) Math.min(bytes, READ_BYTES), i);
+        return new Run(offset, (int) Math.min(bytes, READ_BYTES), i, scattered);
     }
 
     /// Has the records after one that is being downloaded come at the same time, since each would take a round trip.
@@ -370,7 +373,7 @@ final class QueueReader {
         for (int started = 1; started < MAX_DOWNLOADS && run.end() < wanted.size(); started++) {
             int next = run.end();
             // Large downloads are worth their round trips, and would keep the first one out of the cache.
-            if (run.bytes() > RemoteLog.MAX_EXACT_BYTES) {
+            if (!run.scattered() || run.bytes() > RemoteLog.MAX_EXACT_BYTES) {
                 break;
             }
             run = runAt(wanted, next);
@@ -398,7 +401,11 @@ final class QueueReader {
     }
 
     private @Nullable FetchedRecords read(Run run) throws IOException {
-        return records(reader(FetchIsolation.HIGH_WATERMARK).readScattered(run.offset(), run.bytes()));
+        ShareReader reader = reader(FetchIsolation.HIGH_WATERMARK);
+        return records(
+                run.scattered()
+                        ? reader.readScattered(run.offset(), run.bytes())
+                        : reader.read(run.offset(), run.bytes(), true));
     }
 
     private ShareReader reader(FetchIsolation isolation) {
