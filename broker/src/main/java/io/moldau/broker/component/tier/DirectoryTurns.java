@@ -3,6 +3,7 @@ package io.moldau.broker.component.tier;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// Lets the log directories run their rounds one after another, in the order in which they asked. Concurrent uploads
@@ -11,10 +12,13 @@ import java.util.function.Supplier;
 final class DirectoryTurns {
 
     private final Supplier<Set<Path>> stalled;
+    private final Consumer<Path> wake;
     private final Set<Path> queue = new LinkedHashSet<>();
 
-    DirectoryTurns(Supplier<Set<Path>> stalled) {
+    /// @param wake has a directory ask again; must not block
+    DirectoryTurns(Supplier<Set<Path>> stalled, Consumer<Path> wake) {
         this.stalled = stalled;
+        this.wake = wake;
     }
 
     /// @return false if the directory has to ask again; it keeps its place until [#end]
@@ -24,6 +28,11 @@ final class DirectoryTurns {
     }
 
     synchronized void end(Path directory) {
-        queue.remove(directory);
+        if (queue.remove(directory)) {
+            queue.stream()
+                    .filter(next -> !stalled.get().contains(next))
+                    .findFirst()
+                    .ifPresent(wake);
+        }
     }
 }

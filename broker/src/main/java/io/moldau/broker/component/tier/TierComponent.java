@@ -21,9 +21,10 @@ import io.moldau.metadata.image.TierPointer;
 import io.moldau.metadata.image.loader.LoaderManifest;
 import io.moldau.metadata.image.publisher.MetadataPublisher;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +34,7 @@ public final class TierComponent implements Component {
     private final NodeContext node;
     private final List<Path> directories;
     private final TierTask.@Nullable Shared shared;
-    private volatile List<Worker> workers = List.of();
+    private final Map<Path, Worker> workers = new ConcurrentSkipListMap<>();
 
     public TierComponent(
             NodeContext node,
@@ -63,7 +64,7 @@ public final class TierComponent implements Component {
                 new StoreUpkeep(node, tiers, ownership),
                 new TierLeaders(node.hazards()),
                 new UploadQuota(),
-                new DirectoryTurns(logs::stalled),
+                new DirectoryTurns(logs::stalled, this::wake),
                 partitions,
                 gate);
     }
@@ -87,7 +88,7 @@ public final class TierComponent implements Component {
                 } else if (shared == null) {
                     node.hazards().clear(Hazard.TIER_STORE_UNUSABLE, "");
                 } else if (!delta.topicsDelta().isEmpty() || delta.tiersChanged()) {
-                    workers.forEach(Worker::wake);
+                    workers.values().forEach(Worker::wake);
                 }
             }
         });
@@ -98,13 +99,17 @@ public final class TierComponent implements Component {
         if (shared == null) {
             return;
         }
-        List<Worker> started = new ArrayList<>();
         for (Path directory : directories) {
-            String name = started.isEmpty() ? "tier" : "tier-" + started.size();
+            String name = workers.isEmpty() ? "tier" : "tier-" + workers.size();
             Worker worker = node.tasks().start(name, "tiered storage", new TierTask(node, shared, directory));
-            started.add(node.closings().opened("tiered storage", worker));
+            workers.put(directory, node.closings().opened("tiered storage", worker));
         }
-        workers = List.copyOf(started);
+    }
+
+    private void wake(Path directory) {
+        if (workers.get(directory) instanceof Worker worker) {
+            worker.wake();
+        }
     }
 
     @Override

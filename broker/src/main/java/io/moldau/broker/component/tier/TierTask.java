@@ -34,6 +34,9 @@ final class TierTask implements Task {
     private static final Logger LOG = LoggerFactory.getLogger(TierTask.class);
     private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /// The end of a turn wakes the next directory, so this only finds out that the one before has stalled.
+    private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     /// What the tasks of a broker have in common. All of it is thread-safe.
     record Shared(
             TierStore tiers,
@@ -64,6 +67,7 @@ final class TierTask implements Task {
     private @Nullable Partition lastUploader;
 
     private boolean busy;
+    private boolean queued;
 
     TierTask(NodeContext node, Shared shared, Path directory) {
         this.node = node;
@@ -84,8 +88,8 @@ final class TierTask implements Task {
 
     @Override
     public long step(Pace pace) {
-        if (round.isEmpty() && !turns.tryBegin(directory)) {
-            return BUSY_NANOS;
+        if (round.isEmpty() && awaitsTurn()) {
+            return TURN_NANOS;
         }
         Partition partition = round.poll();
         updateQuota();
@@ -111,6 +115,22 @@ final class TierTask implements Task {
         return due > 0 ? Math.min(due, intervalNanos) : intervalNanos;
     }
 
+    private boolean awaitsTurn() {
+        boolean needsTurn =
+                queued || partitions.onlinePartitions().stream().anyMatch(it -> isTiered(it) && isLocal(it));
+        queued = needsTurn && !turns.tryBegin(directory);
+        return queued;
+    }
+
+    private static boolean isTiered(Partition partition) {
+        TierSettings tier = partition.settings().tier();
+        return tier.enabled() || !tier.pointers().isEmpty();
+    }
+
+    private boolean isLocal(Partition partition) {
+        return partition.log().logDir().equals(directory);
+    }
+
     private void updateQuota() {
         quota.update(
                 node.resolver()
@@ -123,8 +143,7 @@ final class TierTask implements Task {
     private void beginRound() throws StoreException {
         MetadataImage image = node.image();
         List<Partition> tiered = partitions.onlinePartitions().stream()
-                .filter(it -> it.settings().tier().enabled()
-                        || !it.settings().tier().pointers().isEmpty())
+                .filter(TierTask::isTiered)
                 .toList();
         leaders.refresh(tiered);
         if (tiered.isEmpty() && image.tiers().removed().isEmpty()) {
@@ -132,9 +151,7 @@ final class TierTask implements Task {
             node.hazards().clear(Hazard.TIER_STORE_SHARED, "");
             return;
         }
-        List<Partition> local = tiered.stream()
-                .filter(it -> it.log().logDir().equals(directory))
-                .toList();
+        List<Partition> local = tiered.stream().filter(this::isLocal).toList();
         if (local.isEmpty() && image.tiers().removed().isEmpty()) {
             return;
         }

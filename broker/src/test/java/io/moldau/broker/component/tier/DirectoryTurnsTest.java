@@ -3,7 +3,9 @@ package io.moldau.broker.component.tier;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -14,7 +16,8 @@ class DirectoryTurnsTest {
     private static final Path C = Path.of("c");
 
     private final Set<Path> stalled = new HashSet<>();
-    private final DirectoryTurns turns = new DirectoryTurns(() -> stalled);
+    private final List<Path> woken = new ArrayList<>();
+    private final DirectoryTurns turns = new DirectoryTurns(() -> stalled, woken::add);
 
     @Test
     void aBusyDirectoryQueuesBehindThoseThatWait() {
@@ -23,6 +26,7 @@ class DirectoryTurnsTest {
 
         turns.end(A);
 
+        assertThat(woken).containsExactly(B);
         assertThat(turns.tryBegin(A)).isFalse();
         assertThat(turns.tryBegin(B)).isTrue();
     }
@@ -35,6 +39,7 @@ class DirectoryTurnsTest {
         assertThat(turns.tryBegin(B)).isTrue();
         assertThat(turns.tryBegin(C)).isFalse();
         turns.end(B);
+        assertThat(woken).containsExactly(C);
         assertThat(turns.tryBegin(C)).isTrue();
     }
 }
