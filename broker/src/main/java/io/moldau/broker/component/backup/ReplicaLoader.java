@@ -33,6 +33,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Fills this broker's replicas from the store while they have no leader. It goes on from each log's end, so a restart
 /// loses little. Each replica is owned by the steps of its lane.
@@ -40,6 +42,7 @@ public final class ReplicaLoader {
     /// Replicas that load at once. Each blocks one thread while it waits for the store.
     static final int LANES = 8;
 
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaLoader.class);
     private static final long REPORT_MS = 1_000;
     private static final long MEMORY_WAIT_MS = 5;
 
@@ -73,7 +76,7 @@ public final class ReplicaLoader {
         reportedMs = context.nowMs();
         return steps.run(this::findReplicas)
                 .thenCompose(_ -> spaceChecked.get() ? CompletableFuture.completedFuture(null) : awaitSpace())
-                .thenCompose(_ -> steps.each(replicas, LANES, this::loadOrStopAll))
+                .thenCompose(_ -> loadAll())
                 .handle((_, failure) -> failure == null ? "" : Steps.describe(failure))
                 .thenCompose(problem -> report(problem.isEmpty(), problem));
     }
@@ -91,6 +94,17 @@ public final class ReplicaLoader {
                 totalOffsets += chain.getEndOffset() - chain.getStartOffset();
             }
         }
+    }
+
+    /// Concurrent downloads share the link, and on a slow one all of them time out. So only a failure of a single
+    /// download counts.
+    private CompletableFuture<Void> loadAll() {
+        return steps.each(replicas, LANES, this::loadOrStopAll).exceptionallyCompose(failure -> {
+            LOG.warn("A restore continues with one replica at a time reason=\"{}\"", Steps.describe(failure));
+            firstFailure.set(null);
+            loadedOffsets.set(0);
+            return steps.each(replicas, this::load);
+        });
     }
 
     /// Reports a shortage for as long as it lasts.
