@@ -45,9 +45,9 @@ final class WindowStall {
                 + (limit == Limit.RECORDS
                         ? "have reached the partition's limit of unfinished records."
                         : "use all the memory that this broker has left for the group (queue_windows, queue_reserve).")
-                + " 'moldau queue status' counts them. Fix the consumers, and lower the group's"
-                + " moldau.share.retry.backoff.ms to retry sooner. Consumers can also reject such records, which"
-                + " discards them unless the group has a dead-letter topic."
+                + " 'moldau queue status' counts them. Fix the consumers first. Only then lower the group's"
+                + " moldau.share.retry.backoff.ms to retry sooner: a record that reaches the delivery limit, or that a"
+                + " consumer rejects, is discarded unless the group has a dead-letter topic."
                 + (limit == Limit.MEMORY ? " A larger MOLDAU_HEAP allows more of them." : "");
     }
 }

@@ -51,6 +51,7 @@ record CutTopics(List<TopicImage> included, List<String> excluded) {
         return TopicNames.isInternal(topic)
                 ? ""
                 : " If that lasts, back up the other topics without it: 'moldau configs set topic " + topic + " "
-                        + TopicConfigKeys.BACKUP_EXCLUDE.name() + "=true'.";
+                        + TopicConfigKeys.BACKUP_EXCLUDE.name()
+                        + "=true'. Suspend 'backup prune' first if older cuts may be its only copy.";
     }
 }
