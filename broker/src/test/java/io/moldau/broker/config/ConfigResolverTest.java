@@ -149,7 +149,7 @@ class ConfigResolverTest {
         assertThat(resolver.describeGroup("g", ConfigurationsImage.EMPTY)).hasSize(29);
         assertThat(resolver.describeClientMetrics("m", ConfigurationsImage.EMPTY))
                 .hasSize(3);
-        assertThat(resolver.describeTopic("t", ConfigurationsImage.EMPTY)).hasSize(41);
+        assertThat(resolver.describeTopic("t", ConfigurationsImage.EMPTY)).hasSize(42);
     }
 
     @Test
