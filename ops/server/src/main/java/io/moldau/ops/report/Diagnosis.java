@@ -128,6 +128,7 @@ public final class Diagnosis {
                     "Leaders are rebalanced automatically if auto.leader.rebalance.enable is on; 'moldau"
                             + " brokers' shows the leader counts."));
         }
+        findings.addAll(RackFindings.of(picture));
         if (!single.isEmpty()) {
             findings.add(Finding.note(
                     Words.count(single.size(), "topic") + " with a single replica, though " + serving
