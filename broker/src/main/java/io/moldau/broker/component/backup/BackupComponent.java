@@ -116,7 +116,8 @@ public final class BackupComponent implements Component, MetadataPublisher {
     private synchronized void updateHazard() {
         MetadataImage image = node.image();
         boolean hasData = !image.topics().topics().isEmpty() && !image.backups().isRestoring();
-        watch.hazard(image.backups().backup(), hasData, intervalMs(image), context.nowMs())
+        BackupWatch.restoreHazard(image.backups())
+                .or(() -> watch.hazard(image.backups().backup(), hasData, intervalMs(image), context.nowMs()))
                 .ifPresentOrElse(
                         text -> node.hazards().raise(Hazard.BACKUP_STALLED, "", text),
                         () -> node.hazards().clear(Hazard.BACKUP_STALLED, ""));
@@ -206,6 +207,9 @@ public final class BackupComponent implements Component, MetadataPublisher {
         if (!image.cluster().incarnation().equals(Uuid.ZERO)) {
             metrics.add("moldau_backup_source", 1, context.source());
         }
+        metrics.add(
+                "moldau_backup_excluded_topics",
+                CutTopics.of(image, node.resolver()).excluded().size());
         metrics.add("moldau_backup_interval_seconds", intervalMs(image) / 1e3);
         metrics.add("moldau_backup_failing", backup.getProblem().isEmpty() ? 0 : 1);
         metrics.add("moldau_backup_restore_unfinished", image.backups().isRestoreUnfinished() ? 1 : 0);

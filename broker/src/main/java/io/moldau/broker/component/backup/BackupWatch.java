@@ -1,5 +1,6 @@
 package io.moldau.broker.component.backup;
 
+import io.moldau.metadata.image.BackupState;
 import io.moldau.metadata.record.BackupRecord;
 import java.time.Instant;
 import java.util.Optional;
@@ -43,6 +44,13 @@ final class BackupWatch {
             return Optional.empty();
         }
         return Optional.of(newest(backup) + " " + delay(backup, intervalMs));
+    }
+
+    static Optional<String> restoreHazard(BackupState state) {
+        return state.isRestoring() && !state.restoreProblem().isEmpty()
+                ? Optional.of(
+                        "A restore cannot go on, and its partitions have no leader until it does. 'moldau backup status' has the cause and the remedy.")
+                : Optional.empty();
     }
 
     private boolean isOverdue(BackupRecord backup, long intervalMs, long nowMs) {

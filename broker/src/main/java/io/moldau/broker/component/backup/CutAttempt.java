@@ -2,7 +2,6 @@ package io.moldau.broker.component.backup;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.moldau.broker.config.QueueConfigKeys;
-import io.moldau.broker.config.TopicConfigKeys;
 import io.moldau.broker.coordinator.transaction.TransactionsTopic;
 import io.moldau.common.MoldauVersion;
 import io.moldau.metadata.image.ConfigResource;
@@ -67,9 +66,7 @@ final class CutAttempt {
         this.context = context;
         this.image = context.node().image();
         this.token = context.node().platform().random().nextLong();
-        this.scope = CutTopics.of(
-                image.topics().topics(),
-                topic -> context.node().resolver().ofTopic(TopicConfigKeys.BACKUP_EXCLUDE, topic, image.configs()));
+        this.scope = CutTopics.of(image, context.node().resolver());
         this.leaders = scope.leaders();
     }
 

@@ -1,7 +1,9 @@
 package io.moldau.broker.component.backup;
 
+import io.moldau.broker.config.ConfigResolver;
 import io.moldau.broker.config.TopicConfigKeys;
 import io.moldau.broker.metadata.TopicNames;
+import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -12,6 +14,12 @@ import java.util.function.Predicate;
 
 /// The topics that a cut holds, and the names of those that it leaves out. Pure.
 record CutTopics(List<TopicImage> included, List<String> excluded) {
+
+    static CutTopics of(MetadataImage image, ConfigResolver resolver) {
+        return of(
+                image.topics().topics(),
+                topic -> resolver.ofTopic(TopicConfigKeys.BACKUP_EXCLUDE, topic, image.configs()));
+    }
 
     /// @param hasSetting whether a topic has `moldau.backup.exclude=true`
     static CutTopics of(Collection<TopicImage> topics, Predicate<String> hasSetting) {
@@ -52,6 +60,6 @@ record CutTopics(List<TopicImage> included, List<String> excluded) {
                 ? ""
                 : " If that lasts, back up the other topics without it: 'moldau configs set topic " + topic + " "
                         + TopicConfigKeys.BACKUP_EXCLUDE.name()
-                        + "=true'. Suspend 'backup prune' first if older cuts may be its only copy.";
+                        + "=true', and unset that when the topic is back. Suspend 'backup prune' first if older cuts may be its only copy.";
     }
 }

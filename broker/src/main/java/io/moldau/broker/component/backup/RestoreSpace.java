@@ -36,7 +36,7 @@ final class RestoreSpace {
                         + need.directory().path() + "' need at least " + need.bytes() + " more bytes, and " + free
                         + " are available. Free or add space, and the restore continues. Or start again with more"
                         + " brokers, fewer --replicas, or --exclude. If the file system compresses, set"
-                        + " moldau.storage.full.bytes=0 to skip this check.");
+                        + " moldau.storage.full.bytes=0 to skip this check, and unset it after the restore.");
             }
         }
         return Optional.empty();

@@ -8,6 +8,7 @@ final class BackupCatalog {
             "Backups",
             gauge("moldau_backup_source", "1, with the id under which this cluster writes its backups.", "source"),
             gauge("moldau_backup_last_cut_age_seconds", "Age of the newest restorable cut; absent before the first."),
+            gauge("moldau_backup_excluded_topics", "Topics that backups leave out, by `moldau.backup.exclude`."),
             gauge("moldau_backup_interval_seconds", "The configured time between backups; 0 if they are on demand."),
             gauge(
                     "moldau_backup_failing",

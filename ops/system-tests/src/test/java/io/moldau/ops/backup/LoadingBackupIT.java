@@ -6,6 +6,7 @@ import io.moldau.broker.Node;
 import io.moldau.broker.NodeServices;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.common.FaultHandler;
+import io.moldau.common.hazard.Hazard;
 import io.moldau.common.memory.MemoryBudget;
 import io.moldau.common.memory.MemoryUse;
 import io.moldau.log.storage.LogStorage;
@@ -65,10 +66,12 @@ class LoadingBackupIT {
             needed += Files.size(segment("original", i));
         }
         usableBytes = 6 * MIB;
-        try (Node _ = start("restored", NodeServices.real())) {
+        var services = NodeServices.real();
+        try (Node _ = start("restored", services)) {
             assertThat(moldau("backup restore").output())
                     .contains("at least " + needed + " more bytes, and " + 5 * MIB + " are available");
             assertThat(segment("restored", 0)).doesNotExist();
+            Await.until("the hazard", () -> services.hazards().count(Hazard.BACKUP_STALLED) == 1);
 
             usableBytes = 1024L * MIB;
             awaitRestore();
