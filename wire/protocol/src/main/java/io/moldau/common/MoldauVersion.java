@@ -41,7 +41,10 @@ public enum MoldauVersion {
     /// A restore brings back the former names of undeleted topics.
     LEVEL_11,
     /// The metadata records how far the log of an absent replica can reach, and which topics were work queues.
-    LEVEL_12;
+    LEVEL_12,
+
+    /// Work queues can set a key aside, cuts can have gaps, and log reports have the log start.
+    LEVEL_13;
 
     /// The name of the feature.
     public static final String FEATURE = "moldau.version";
@@ -50,7 +53,7 @@ public enum MoldauVersion {
     public static final MoldauVersion OLDEST = LEVEL_0;
 
     /// The highest level that this release can read and write.
-    public static final MoldauVersion LATEST = LEVEL_12;
+    public static final MoldauVersion LATEST = LEVEL_13;
 
     /// Empty if this release does not know the level.
     public static Optional<MoldauVersion> of(int level) {

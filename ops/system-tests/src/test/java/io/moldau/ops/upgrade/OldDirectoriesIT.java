@@ -42,7 +42,8 @@ class OldDirectoriesIT {
             Map.entry("level-9", 9),
             Map.entry("level-10", 10),
             Map.entry("level-11", 11),
-            Map.entry("level-12", 12)));
+            Map.entry("level-12", 12),
+            Map.entry("level-13", 13)));
 
     @TempDir
     private Path folder;
