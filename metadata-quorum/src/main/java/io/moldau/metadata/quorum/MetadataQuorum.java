@@ -50,8 +50,15 @@ public interface MetadataQuorum extends AutoCloseable {
         return false;
     }
 
-    /// A node reports the incarnations that a recovery has replaced. Never blocks.
-    default void superseded(List<Uuid> incarnations) {}
+    /// A node that follows this incarnation has sent a heartbeat or a fetch. Never blocks.
+    ///
+    /// @param replaced the incarnations that a recovery has replaced with that one
+    default void requested(int nodeId, Uuid incarnation, List<Uuid> replaced) {}
+
+    /// [#requested] by an unknown node.
+    default void superseded(List<Uuid> incarnations) {
+        requested(-1, Uuid.ZERO, incarnations);
+    }
 
     /// Committed entries from `from` on that the log on disk still holds, or null if the first of them is not there
     /// any more. Reads the disk.

@@ -4,6 +4,7 @@ import static io.moldau.common.MoldauVersion.LEVEL_0;
 import static io.moldau.common.MoldauVersion.LEVEL_10;
 import static io.moldau.common.MoldauVersion.LEVEL_11;
 import static io.moldau.common.MoldauVersion.LEVEL_12;
+import static io.moldau.common.MoldauVersion.LEVEL_13;
 import static io.moldau.common.MoldauVersion.LEVEL_2;
 import static io.moldau.common.MoldauVersion.LEVEL_3;
 import static io.moldau.common.MoldauVersion.LEVEL_4;
@@ -345,7 +346,10 @@ final class FormatTable {
             row(LEVEL_12, "AlterPartitionRequest.PartitionIsr", "absent"),
             // Level 12: the topics that can have a work queue although no setting says so
             row(LEVEL_12, "MetadataRecord", "former_queue"),
-            row(LEVEL_12, "FormerQueueRecord", "topic_id"));
+            row(LEVEL_12, "FormerQueueRecord", "topic_id"),
+            // Level 13: the brokers of a recovered quorum, which distinguish it from a rehearsal
+            row(LEVEL_13, "ControllerStatus", "claims"),
+            row(LEVEL_13, "RecoveryClaim", "incarnation brokers doubted disproved"));
 
     private FormatTable() {}
 

@@ -10,14 +10,13 @@ import io.moldau.common.hazard.Hazard;
 import io.moldau.common.hazard.Hazards;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.image.MetadataImage;
-import io.moldau.metadata.image.MetadataRecovery;
 import io.moldau.metadata.message.ControllerStatus;
 import io.moldau.metadata.quorum.Voter;
 import io.moldau.metadata.quorum.admission.Standing.Phase;
 import io.moldau.metadata.quorum.transport.RaftTransport;
-import io.moldau.metadata.record.MetadataRecords;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -253,34 +252,41 @@ public final class Admission implements AutoCloseable {
             if (theirs.getHasLog()) {
                 addressedAsVoter();
             }
-            succession.learn(MetadataRecords.uuids(theirs.getSupersededIncarnationsList()), memberState());
+            boolean ofSuccessor = succession.learn(theirs, memberState(), time.nanoseconds());
             ControllerStatus own = status(memberState());
+            endRest();
+            if (ofSuccessor) {
+                response.complete(ByteBuffer.wrap(own.toByteArray()));
+                return;
+            }
             witness.observe(theirs);
             if (peers.learn(theirs, own)) {
                 surveys.request();
             }
-            endRest();
             response.complete(ByteBuffer.wrap(own.toByteArray()));
             clones.meet(own, theirs, time.nanoseconds());
         });
         return response;
     }
 
-    /// A node reports the incarnations that a recovery has replaced. Never blocks.
-    public void superseded(List<Uuid> incarnations) {
-        if (openRequests.tryAcquire()) {
+    /// A node that follows this incarnation has sent a heartbeat or a fetch. Never blocks.
+    ///
+    /// @param replaced the predecessors of that incarnation
+    public void requested(int nodeId, Uuid incarnation, List<Uuid> replaced) {
+        if (succession.requested(nodeId, incarnation, replaced, time.nanoseconds()) && openRequests.tryAcquire()) {
             thread.later(0, () -> {
                 openRequests.release();
-                succession.learn(incarnations, memberState());
+                succession.learnFromBroker(nodeId, incarnation, time.nanoseconds());
+                endRest();
             });
         }
     }
 
     // ---- What the quorum reports.
 
-    /// [#attach(Member)] with the recovery that the applied metadata records.
-    public void attach(Member started, Supplier<MetadataRecovery> recovery) {
-        succession.attach(recovery);
+    /// [#attach(Member)] with the applied metadata.
+    public void attach(Member started, Supplier<MetadataImage> applied) {
+        succession.attach(applied);
         attach(started);
     }
 
@@ -486,6 +492,10 @@ public final class Admission implements AutoCloseable {
     private void step(@Nullable MemberState state) throws IOException {
         if (state != null) {
             advance(state);
+            succession.poll(state, time.nanoseconds());
+            if (succession.needsSurvey(state)) {
+                surveys.request();
+            }
             List<PeerAddress> former =
                     succession.due(state, settings.address(), time.nanoseconds(), time.milliseconds());
             if (!former.isEmpty()) {
@@ -530,20 +540,26 @@ public final class Admission implements AutoCloseable {
         if (state != null) {
             addresses.addAll(state.others());
         }
-        var _ = peers.ask(addresses, status(state))
-                .thenAccept(result -> thread.later(0, () -> responded(result, state != null)));
+        ControllerStatus sent = status(state);
+        var _ = peers.ask(addresses, sent)
+                .thenAccept(result -> thread.later(0, () -> responded(sent, result, state != null)));
     }
 
-    private void responded(Survey result, boolean afterStart) throws IOException {
+    private void responded(ControllerStatus sent, Survey all, boolean afterStart) throws IOException {
         long now = time.nanoseconds();
         surveys.ended(now);
         endRest();
         MemberState state = memberState();
-        ControllerStatus own = status(state);
-        for (ControllerStatus theirs : result.statuses().values()) {
-            succession.learn(MetadataRecords.uuids(theirs.getSupersededIncarnationsList()), state);
-            witness.observe(theirs);
+        var ofSuccessors = new ArrayList<PeerAddress>();
+        for (Map.Entry<PeerAddress, ControllerStatus> response : all.statuses().entrySet()) {
+            if (succession.learn(response.getValue(), state, now)) {
+                ofSuccessors.add(response.getKey());
+            }
         }
+        Survey result = all.without(ofSuccessors);
+        succession.judge(sent, result.statuses().values(), now);
+        ControllerStatus own = status(state);
+        result.statuses().values().forEach(witness::observe);
         peers.learn(result, own);
         standing.surveyed(recentLogs.complete(result, now));
         int voters = settings.isFixed() ? settings.fixedVoters().size() : state == null ? 0 : state.voters();
@@ -651,10 +667,9 @@ public final class Admission implements AutoCloseable {
     }
 
     private ControllerStatus status(@Nullable MemberState state) {
-        return ownStatus
-                .describe(standing.phase(), state)
+        return succession
+                .describe(ownStatus.describe(standing.phase(), state), state, time.nanoseconds())
                 .setSearching(clones.isSearching())
-                .addAllSupersededIncarnations(MetadataRecords.ids(succession.known(state)))
                 .addAllOthers(settings.isFixed() ? settings.fixedAddresses() : peers.found())
                 .build();
     }

@@ -307,7 +307,7 @@ public final class RatisQuorum implements MetadataQuorum {
         }
         started = true;
         snapshotScheduler.start();
-        admission.attach(reads::memberState, () -> applied.image().history().recovery());
+        admission.attach(reads::memberState, applied::image);
         var _ = admission.founding().thenRun(() -> inMaintenance(this::openLater));
         maintenance.scheduleWithFixedDelay(() -> tick(this::maintain), TICK_MS, TICK_MS, TimeUnit.MILLISECONDS);
         watching.scheduleWithFixedDelay(() -> tick(this::watch), TICK_MS, TICK_MS, TimeUnit.MILLISECONDS);
@@ -555,11 +555,8 @@ public final class RatisQuorum implements MetadataQuorum {
     }
 
     @Override
-    public void superseded(List<Uuid> incarnations) {
-        // Every fetch of a recovered cluster's brokers comes here.
-        if (!applied.image().history().recovery().predecessors().containsAll(incarnations)) {
-            admission.superseded(incarnations);
-        }
+    public void requested(int nodeId, Uuid incarnation, List<Uuid> replaced) {
+        admission.requested(nodeId, incarnation, replaced);
     }
 
     @Override
