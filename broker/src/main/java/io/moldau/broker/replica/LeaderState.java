@@ -233,6 +233,11 @@ public final class LeaderState {
         return lowest;
     }
 
+    /// Whether the log of every follower, up or not, is known to begin at the offset or later. Any thread.
+    boolean allFollowersStartAt(long offset) {
+        return followers.values().stream().allMatch(follower -> follower.logStartOffset() >= offset);
+    }
+
     /// `min.insync.replicas` is another now. Returns the high watermark.
     public long onMinInsyncReplicas(int minimum) {
         minInsyncReplicas = minimum;

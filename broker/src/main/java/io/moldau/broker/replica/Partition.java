@@ -119,6 +119,9 @@ public final class Partition {
 
     final AtomicBoolean restartingAtTier = new AtomicBoolean();
 
+    /// Owned by the mailbox: the leader epoch for which [MissedDeletion] has run.
+    int deletionAppliedEpoch = -1;
+
     /// Owned by the mailbox: the most that `min.insync.replicas` can ask for.
     private int countedReplicas = Integer.MAX_VALUE;
 
@@ -284,9 +287,13 @@ public final class Partition {
             raise(state.onDurable(flushes.durableEnd()));
             isr.proposeExpansion(state);
         } else {
-            if (topicSettings.tier().enabled() && tier().mayConflict()) {
+            boolean deletes = MissedDeletion.isPending(this, registration);
+            if (deletes || (topicSettings.tier().enabled() && tier().mayConflict())) {
                 follow(registration.leaderEpoch(), PartitionRegistration.NO_LEADER, Errors.NOT_LEADER_OR_FOLLOWER);
                 deferredElection = registration;
+                if (deletes) {
+                    MissedDeletion.apply(this);
+                }
                 return;
             }
             deferredElection = null;
@@ -751,6 +758,14 @@ public final class Partition {
             throw new ApiException(Errors.KAFKA_STORAGE_ERROR);
         }
         return to;
+    }
+
+    /// Whether it is known that no replica can serve records below the offset after an election. The start of a
+    /// tiered log is in the metadata.
+    public boolean isDeletedEverywhere(long offset) {
+        return offset <= 0
+                || settings.tier().enabled()
+                || (role instanceof Role.Leader(LeaderState state, int _, int _) && state.allFollowersStartAt(offset));
     }
 
     /// Where the earliest log begins among the replicas whose brokers are up, as far as this leader

@@ -27,6 +27,7 @@ import io.moldau.metadata.controller.op.PermitStop;
 import io.moldau.metadata.controller.op.RegisterBroker;
 import io.moldau.metadata.controller.op.RegisterController;
 import io.moldau.metadata.controller.op.RestoreCalls;
+import io.moldau.metadata.controller.op.StoreDeletions;
 import io.moldau.metadata.controller.op.TrashCalls;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.message.AdvanceRestoreRequest;
@@ -168,6 +169,7 @@ public final class ControllerOperations {
             operator(TrashCalls.UNDELETE, AclOperation.ALTER, ControllerOperations::undeleteTopic),
             operator(TrashCalls.PURGE, AclOperation.ALTER, _ -> plain(TrashCalls::purge)),
             row(TrashCalls.RECLAIM, _ -> plain(TrashCalls::reclaim)),
+            row(StoreDeletions.CALL, _ -> plain(StoreDeletions::plan)),
             row(CommitTier.CALL, _ -> plain(CommitTier::plan)),
             row(AlterPartition.CALL, p -> plain(new AlterPartition(p.settings())::plan)),
             row(AllocateProducerIds.CALL, _ -> plain(new AllocateProducerIds()::plan)));

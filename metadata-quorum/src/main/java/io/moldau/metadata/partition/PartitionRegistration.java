@@ -23,6 +23,7 @@ import java.util.List;
 /// @param uncleanEpoch the first leader epoch after the last unclean election or loss of the only replica's files, 0 if
 ///     none is known. A log that ends in an earlier epoch may have committed records that the replicas lack
 /// @param absent replicas that get no records, with the position that their logs cannot be beyond
+/// @param deleted records that a replica may still have, although they are deleted
 public record PartitionRegistration(
         List<Integer> replicas,
         List<Uuid> directories,
@@ -37,7 +38,42 @@ public record PartitionRegistration(
         int partitionEpoch,
         Placed placed,
         int uncleanEpoch,
-        List<AbsentReplica> absent) {
+        List<AbsentReplica> absent,
+        DeletedPrefix deleted) {
+
+    /// Without a deleted prefix.
+    public PartitionRegistration(
+            List<Integer> replicas,
+            List<Uuid> directories,
+            List<Integer> isr,
+            List<Integer> removingReplicas,
+            List<Integer> addingReplicas,
+            List<Integer> elr,
+            List<Integer> lastKnownElr,
+            int leader,
+            LeaderRecoveryState leaderRecoveryState,
+            int leaderEpoch,
+            int partitionEpoch,
+            Placed placed,
+            int uncleanEpoch,
+            List<AbsentReplica> absent) {
+        this(
+                replicas,
+                directories,
+                isr,
+                removingReplicas,
+                addingReplicas,
+                elr,
+                lastKnownElr,
+                leader,
+                leaderRecoveryState,
+                leaderEpoch,
+                partitionEpoch,
+                placed,
+                uncleanEpoch,
+                absent,
+                DeletedPrefix.NONE);
+    }
 
     /// Without absent replicas.
     public PartitionRegistration(
@@ -150,7 +186,8 @@ public record PartitionRegistration(
                 record.getPartitionEpoch(),
                 record.hasPlaced() ? Placed.from(record.getPlaced()) : Placed.AT_CREATION,
                 record.getUncleanEpoch(),
-                AbsentReplica.from(record.getAbsentList()));
+                AbsentReplica.from(record.getAbsentList()),
+                DeletedPrefix.from(record.getDeleted()));
     }
 
     /// The registration after a change.
@@ -178,7 +215,8 @@ public record PartitionRegistration(
                 partitionEpoch + 1,
                 change.hasPlaced() ? Placed.from(change.getPlaced()) : placed,
                 change.hasUncleanEpoch() ? change.getUncleanEpoch() : uncleanEpoch,
-                change.hasAbsent() ? AbsentReplica.from(change.getAbsent().getReplicasList()) : absent);
+                change.hasAbsent() ? AbsentReplica.from(change.getAbsent().getReplicasList()) : absent,
+                change.hasDeleted() ? DeletedPrefix.from(change.getDeleted()) : deleted);
     }
 
     public PartitionRecord toRecord(Id topicId, int partitionId) {
@@ -198,6 +236,9 @@ public record PartitionRegistration(
                 .setPartitionEpoch(partitionEpoch)
                 .setUncleanEpoch(uncleanEpoch)
                 .addAllAbsent(AbsentReplica.toRecords(absent).getReplicasList());
+        if (!deleted.equals(DeletedPrefix.NONE)) {
+            record.setDeleted(deleted.toRecord());
+        }
         return (placed.equals(Placed.AT_CREATION) ? record : record.setPlaced(placed.toRecord())).build();
     }
 

@@ -347,6 +347,13 @@ final class FormatTable {
             // Level 12: the topics that can have a work queue although no setting says so
             row(LEVEL_12, "MetadataRecord", "former_queue"),
             row(LEVEL_12, "FormerQueueRecord", "topic_id"),
+            // Level 13: the deletions of records that a replica has missed
+            row(LEVEL_13, "DeletedPrefixRecord", "offset leader_epoch"),
+            row(LEVEL_13, "PartitionRecord", "deleted"),
+            row(LEVEL_13, "PartitionChangeRecord", "deleted"),
+            row(LEVEL_13, "StoreDeletionsRequest", "partitions seen"),
+            row(LEVEL_13, "StoreDeletionsRequest.Partition", "topic_id partition_id deleted"),
+            row(LEVEL_13, "StoreDeletionsResponse", "error_code error_message partition_errors"),
             // Level 13: the brokers of a recovered quorum, which distinguish it from a rehearsal
             row(LEVEL_13, "ControllerStatus", "claims"),
             row(LEVEL_13, "RecoveryClaim", "incarnation brokers doubted disproved"));

@@ -10,6 +10,7 @@ import io.moldau.common.acl.PatternType;
 import io.moldau.common.acl.ResourceType;
 import io.moldau.metadata.controller.TestImages;
 import io.moldau.metadata.partition.AbsentReplica;
+import io.moldau.metadata.partition.DeletedPrefix;
 import io.moldau.metadata.partition.LeaderRecoveryState;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.partition.Placed;
@@ -94,6 +95,7 @@ public final class RandomRecords {
         return MetadataRecords.of(PartitionChangeRecord.newBuilder()
                 .setTopicId(MetadataRecords.id(topic.id()))
                 .setAbsent(AbsentReplica.toRecords(absent))
+                .setDeleted(new DeletedPrefix(absent.size(), absent.size()).toRecord())
                 .build());
     }
 

@@ -44,9 +44,10 @@ public final class DataApis {
             ReadReplicas readReplicas,
             TransactionVerification verification,
             Executor decompressors,
-            Executor deleters) {
+            Executor deleters,
+            DeletionStore deletions) {
 
-        /// With `diskThreads` for all slow work.
+        /// With `diskThreads` for all slow work, and without a controller.
         public Services(
                 PartitionRegistry partitions,
                 FetchSessions sessions,
@@ -66,7 +67,8 @@ public final class DataApis {
                     readReplicas,
                     verification,
                     diskThreads,
-                    diskThreads);
+                    diskThreads,
+                    DeletionStore.NONE);
         }
     }
 
@@ -108,7 +110,7 @@ public final class DataApis {
                 .on(
                         ApiKey.DELETE_RECORDS,
                         DeleteRecordsRequestData.class,
-                        new DeleteRecordsHandler(services.partitions(), services.deleters()));
+                        new DeleteRecordsHandler(services.partitions(), services.deleters(), services.deletions()));
     }
 
     /// Adds what share consumers read by (KIP-932).

@@ -11,6 +11,10 @@ import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.acl.AclOperation;
+import io.moldau.metadata.message.StoreDeletionsRequest;
+import io.moldau.metadata.message.StoreDeletionsResponse;
+import io.moldau.metadata.partition.DeletedPrefix;
+import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.wire.message.DeleteRecordsRequestData;
 import io.moldau.wire.message.DeleteRecordsRequestData.DeleteRecordsPartition;
 import io.moldau.wire.message.DeleteRecordsRequestData.DeleteRecordsTopic;
@@ -19,13 +23,15 @@ import io.moldau.wire.message.DeleteRecordsResponseData.DeleteRecordsPartitionRe
 import io.moldau.wire.message.DeleteRecordsResponseData.DeleteRecordsTopicResult;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /// DeleteRecords, versions 0 to 2 (KIP-107): moves the log start, to the high watermark where the offset is -1, and
-/// answers when the logs of all replicas whose brokers are up begin there too, or REQUEST_TIMED_OUT.
+/// answers when the logs of all replicas whose brokers are up begin there too, or REQUEST_TIMED_OUT. If another
+/// replica has not confirmed the new start, it is stored in the metadata first.
 ///
 /// The new start survives a power cut before it is answered, so the work is done by a thread that may wait for the
 /// disk. The wait for followers costs no thread: it is kept with the partition.
@@ -33,11 +39,13 @@ public final class DeleteRecordsHandler implements RequestHandler<DeleteRecordsR
 
     private final PartitionRegistry partitions;
     private final Executor background;
+    private final DeletionStore store;
 
     /// @param background threads that may wait for the disk
-    public DeleteRecordsHandler(PartitionRegistry partitions, Executor background) {
+    public DeleteRecordsHandler(PartitionRegistry partitions, Executor background, DeletionStore store) {
         this.partitions = partitions;
         this.background = background;
+        this.store = store;
     }
 
     @Override
@@ -51,7 +59,10 @@ public final class DeleteRecordsHandler implements RequestHandler<DeleteRecordsR
     }
 
     /// Gone from this replica, and not yet from all.
-    private record Deleted(Partition partition, int leaderEpoch, long offset, DeleteRecordsPartitionResult answer) {}
+    ///
+    /// @param logStart of this replica afterwards; above the offset if an earlier request went further
+    private record Deleted(
+            Partition partition, int leaderEpoch, long offset, long logStart, DeleteRecordsPartitionResult answer) {}
 
     /// One request and the answer that grows. Fields of the answer are written by the thread that decides their
     /// partition; the last of them, by the count, sends it.
@@ -65,6 +76,10 @@ public final class DeleteRecordsHandler implements RequestHandler<DeleteRecordsR
 
         /// Owned by the event loop.
         private @Nullable Deadline deadline;
+
+        private List<Deleted> awaited = List.of();
+        private boolean expired;
+        private @Nullable CompletableFuture<@Nullable StoreDeletionsResponse> stored;
 
         Exchange(RequestContext context, DeleteRecordsRequestData request) {
             this.context = context;
@@ -93,7 +108,8 @@ public final class DeleteRecordsHandler implements RequestHandler<DeleteRecordsR
                     try {
                         Deleted deleted = delete(topic.name(), it, answer);
                         answer.setLowWatermark(deleted.partition().lowWatermark());
-                        if (answer.lowWatermark() < deleted.offset()) {
+                        if (answer.lowWatermark() < deleted.offset()
+                                || !deleted.partition().isDeletedEverywhere(deleted.offset())) {
                             undecided.add(deleted);
                         }
                     } catch (ApiException e) {
@@ -116,11 +132,13 @@ public final class DeleteRecordsHandler implements RequestHandler<DeleteRecordsR
                         "cleanup.policy of " + topic + " does not include delete, so its records cannot be deleted");
             }
             int leaderEpoch = partition.leaderEpoch();
-            return new Deleted(partition, leaderEpoch, partition.deleteRecordsBefore(it.offset(), leaderEpoch), answer);
+            long offset = partition.deleteRecordsBefore(it.offset(), leaderEpoch);
+            return new Deleted(partition, leaderEpoch, offset, Math.max(offset, partition.logStartOffset()), answer);
         }
 
         /// On the event loop.
         void await(List<Deleted> undecided) {
+            awaited = undecided;
             var waits = new ArrayList<WatermarkWait>(undecided.size());
             for (Deleted it : undecided) {
                 it.answer().setErrorCode(Errors.REQUEST_TIMED_OUT.code());
@@ -145,6 +163,10 @@ public final class DeleteRecordsHandler implements RequestHandler<DeleteRecordsR
         }
 
         private void giveUp(List<WatermarkWait> waits) {
+            expired = true;
+            if (stored != null) {
+                stored.complete(null);
+            }
             for (WatermarkWait wait : waits) {
                 if (wait.cancel()) {
                     decided();
@@ -155,11 +177,49 @@ public final class DeleteRecordsHandler implements RequestHandler<DeleteRecordsR
         private void decided() {
             if (open.decrementAndGet() == 0) {
                 if (context.inExecutor()) {
-                    answer();
+                    storeUnconfirmed();
                 } else {
-                    context.executor().execute(this::answer);
+                    context.executor().execute(this::storeUnconfirmed);
                 }
             }
+        }
+
+        /// On the event loop.
+        private void storeUnconfirmed() {
+            List<Deleted> unconfirmed = awaited.stream()
+                    .filter(it -> it.answer().errorCode() == Errors.NONE.code())
+                    .filter(it -> !it.partition().isDeletedEverywhere(it.offset()))
+                    .toList();
+            if (unconfirmed.isEmpty()) {
+                answer();
+                return;
+            }
+            var deletions = StoreDeletionsRequest.newBuilder();
+            for (Deleted it : unconfirmed) {
+                deletions
+                        .addPartitionsBuilder()
+                        .setTopicId(MetadataRecords.id(it.partition().topicId()))
+                        .setPartitionId(it.partition().topicPartition().partition())
+                        .setDeleted(new DeletedPrefix(it.logStart(), it.leaderEpoch()).toRecord());
+            }
+            stored = store.store(deletions.build()).handle((result, _) -> result);
+            if (expired) {
+                stored.complete(null);
+            }
+            var _ = stored.thenAcceptAsync(result -> answerStored(unconfirmed, result), context.executor());
+        }
+
+        /// @param result null if the controller has not responded
+        private void answerStored(List<Deleted> unconfirmed, @Nullable StoreDeletionsResponse result) {
+            for (int i = 0; i < unconfirmed.size(); i++) {
+                int error = result != null && i < result.getPartitionErrorsCount()
+                        ? result.getPartitionErrors(i)
+                        : Errors.REQUEST_TIMED_OUT.code();
+                if (error != Errors.NONE.code()) {
+                    unconfirmed.get(i).answer().setErrorCode((short) error).setLowWatermark(-1L);
+                }
+            }
+            answer();
         }
 
         private void answer() {

@@ -1,6 +1,7 @@
 package io.moldau.broker.component.data;
 
 import io.moldau.broker.api.data.DataApis;
+import io.moldau.broker.api.data.DeletionStore;
 import io.moldau.broker.api.data.FetchSessions;
 import io.moldau.broker.api.data.ReadReplicas;
 import io.moldau.broker.api.transaction.DescribeProducersHandler;
@@ -43,7 +44,8 @@ public final class DataComponent implements Component {
                 verification,
                 node.tasks()
                         .pool("decompression", Math.max(2, Runtime.getRuntime().availableProcessors() / 2)),
-                node.tasks().pool("delete-records", config.get(NetworkKeys.BACKGROUND_THREADS)));
+                node.tasks().pool("delete-records", config.get(NetworkKeys.BACKGROUND_THREADS)),
+                DeletionStore.of(platform::controller, node::image));
     }
 
     /// Which replica a consumer is sent to: the one in its rack, if racks are set (KIP-392).

@@ -51,6 +51,8 @@ final class AbandonedHistory {
                 records.add(MetadataRecords.of(partition.toRecord(MetadataRecords.id(topic.id()), id).toBuilder()
                         // They may have returned in the other history.
                         .clearAbsent()
+                        // The other history may have other records there, in the same epochs.
+                        .clearDeleted()
                         .setLeaderEpoch(EpochGenerations.next(highest))
                         .setPartitionEpoch(partition.partitionEpoch() + 1)
                         .build()));
