@@ -363,7 +363,7 @@ groups:
           severity: warning
         annotations:
           summary: "Blocked and retrying records of group {{ $labels.group }} fill its limit in {{ $labels.topic }}-{{ $labels.partition }}"
-          description: "At 10,000 unfinished records, or 9,000 on a topic with headers, the leader reads no further and all other keys wait."
+          description: "At 10,000 unfinished records, or 9,000 on a topic with headers, all other keys wait, unless the leader can park the failing keys."
           runbook_url: "ops/docs/operations.md#moldauqueueblocked"
       - alert: MoldauQueueDeadRecords
         expr: "sum by (group, topic) (increase(moldau_queue_dead_records_total[15m])) > 0"

@@ -782,7 +782,7 @@ tests:
               partition: "0"
             exp_annotations:
               summary: "Blocked and retrying records of group workers fill its limit in jobs-0"
-              description: "At 10,000 unfinished records, or 9,000 on a topic with headers, the leader reads no further and all other keys wait."
+              description: "At 10,000 unfinished records, or 9,000 on a topic with headers, all other keys wait, unless the leader can park the failing keys."
               runbook_url: "ops/docs/operations.md#moldauqueueblocked"
   - interval: 30s
     name: MoldauQueueDeadRecords

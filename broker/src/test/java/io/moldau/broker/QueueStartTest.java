@@ -16,11 +16,14 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -128,7 +131,7 @@ class QueueStartTest {
             Map<String, Object> settings = Map.of("bootstrap.servers", it.nodes.bootstrapServers());
             try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
                 for (int i = 0; i <= 9_000; i++) {
-                    var _ = producer.send(new ProducerRecord<>(JOBS, i < 9_000 ? "failing" : "healthy", "job"));
+                    var _ = producer.send(new ProducerRecord<>(JOBS, i < 9_000 ? "failing-" + i : "healthy", "job"));
                 }
             }
             var hazards = it.nodes.hazards(1);
@@ -152,6 +155,54 @@ class QueueStartTest {
                     return keys.contains("healthy") && hazards.count(Hazard.QUEUE_STALLED) == 0;
                 });
             }
+        }
+    }
+
+    @Test
+    void parkedJobsComeInOrderAfterARestartAndToAGroupThatIsNoQueueAnyMore() throws Exception {
+        try (var it = new QueueCluster(directory, 1)) {
+            it.create(JOBS, List.of(1), Map.of());
+            it.set(GROUP, JOBS, "moldau.share.order", "key");
+            it.set(GROUP, JOBS, "moldau.share.retry.backoff.ms", "300000");
+            Map<String, Object> settings = Map.of("bootstrap.servers", it.nodes.bootstrapServers());
+            try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+                for (int i = 0; i <= 12_000; i++) {
+                    var _ = producer.send(new ProducerRecord<>(JOBS, i < 12_000 ? "failing" : "healthy", "job"));
+                }
+            }
+            var accepted = new ArrayList<Long>();
+            work(it, "healthy"::equals, accepted, 1);
+            assertThat(accepted).containsExactly(12_000L);
+
+            it.nodes.stop(1);
+            it.nodes.start();
+            assertThat(figures(it).blocked()).isEqualTo(11_999);
+            it.unset(GROUP, JOBS, "moldau.share.retry.backoff.ms");
+            accepted.clear();
+            work(it, _ -> true, accepted, 200);
+            assertThat(accepted)
+                    .isEqualTo(LongStream.range(0, accepted.size()).boxed().toList());
+
+            it.unset(GROUP, JOBS, "moldau.share.order");
+            work(it, _ -> true, accepted, 12_000);
+            assertThat(accepted.stream().sorted().toList())
+                    .isEqualTo(LongStream.range(0, 12_000).boxed().toList());
+        }
+    }
+
+    /// Accepts the jobs of some keys and releases the others, until the list has that size.
+    private static void work(QueueCluster it, Predicate<String> keys, List<Long> accepted, int size) {
+        try (var worker = it.worker(JOBS, "explicit")) {
+            Await.until(size + " jobs", () -> {
+                for (var job : worker.poll(Duration.ofMillis(50))) {
+                    worker.acknowledge(job, keys.test(job.key()) ? AcknowledgeType.ACCEPT : AcknowledgeType.RELEASE);
+                    if (keys.test(job.key())) {
+                        accepted.add(job.offset());
+                    }
+                }
+                assertThat(worker.commitSync().values()).allMatch(Optional::isEmpty);
+                return accepted.size() >= size;
+            });
         }
     }
 

@@ -153,7 +153,7 @@ final class DelayedRecords {
 
     private void evictLaterHalf() {
         Place middle = index.middle();
-        int removed = index.removeIf((dueMs, offset) -> {
+        int removed = index.removeIf((dueMs, offset, _) -> {
             boolean later = DueIndex.compare(dueMs, offset, middle.dueMs(), middle.offset()) >= 0;
             lowestEvicted = later ? Math.min(lowestEvicted, offset) : lowestEvicted;
             return later;
@@ -161,6 +161,16 @@ final class DelayedRecords {
         horizon = middle;
         evicted += removed;
         memory.countEvictions(removed);
+    }
+
+    /// Whether a governed record that has been read waits in memory. Not during a rescan.
+    boolean holds(RecordFacts record) {
+        return cursor.compareTo(record) < 0 && horizon.compareTo(record) > 0;
+    }
+
+    /// Forgets records in memory, which the caller will add again.
+    void removeIf(DueIndex.Condition condition) {
+        var _ = index.removeIf(condition);
     }
 
     boolean isRescanning() {

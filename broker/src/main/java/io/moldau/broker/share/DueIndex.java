@@ -39,7 +39,7 @@ final class DueIndex {
     }
 
     interface Condition {
-        boolean test(long dueMs, long offset);
+        boolean test(long dueMs, long offset, int key);
     }
 
     private final MemoryShare memory;
@@ -110,7 +110,7 @@ final class DueIndex {
         long expiresMs = lifetime == Integer.MIN_VALUE
                 ? RecordFacts.NEVER
                 : dueMs + (lifetime >= 0 ? lifetime : -lifetime * MINUTE_MS);
-        var first = new RecordFacts(get(0, OFFSET), 0, (int) (get(0, REST) >> 32), dueMs, dueMs, expiresMs);
+        var first = new RecordFacts(get(0, OFFSET), 0, key(0), dueMs, dueMs, expiresMs);
         swap(0, --size);
         siftDown(0);
         shrink();
@@ -186,7 +186,7 @@ final class DueIndex {
         int before = size;
         size = 0;
         for (int i = 0; i < before; i++) {
-            if (!condition.test(get(i, DUE), get(i, OFFSET))) {
+            if (!condition.test(get(i, DUE), get(i, OFFSET), key(i))) {
                 swap(i, size++);
             }
         }
@@ -203,7 +203,7 @@ final class DueIndex {
         if (lowestOffset < first) {
             updateLowest();
         }
-        return lowestOffset < first ? removeIf((_, offset) -> offset < first) : 0;
+        return lowestOffset < first ? removeIf((_, offset, _) -> offset < first) : 0;
     }
 
     void clear() {
@@ -241,6 +241,10 @@ final class DueIndex {
             set(one, field, get(other, field));
             set(other, field, value);
         }
+    }
+
+    private int key(int at) {
+        return (int) (get(at, REST) >> 32);
     }
 
     private long get(int at, int field) {

@@ -15,15 +15,17 @@ final class FactsReader implements RecordScan.HeaderSink, RecordScan.KeySink {
     private final QueueSettings settings;
     private final QueueHeaders headers;
     private final boolean readsHeaders;
+    private final boolean readsKeys;
     private final boolean filters;
     private int hash;
     private int conditions;
 
     /// @param readsHeaders whether [QueueHeaders] count
-    FactsReader(String groupId, String topic, QueueSettings settings, boolean readsHeaders) {
+    FactsReader(String groupId, String topic, QueueSettings settings, boolean readsHeaders, boolean readsKeys) {
         this.settings = settings;
         this.headers = new QueueHeaders(groupId, topic);
         this.readsHeaders = readsHeaders;
+        this.readsKeys = readsKeys;
         this.filters = !settings.filter().equals(HeaderFilter.ALL);
     }
 
@@ -35,7 +37,7 @@ final class FactsReader implements RecordScan.HeaderSink, RecordScan.KeySink {
         hash = FNV_BASIS;
         conditions = 0;
         headers.reset();
-        record.readBody(settings.keyOrder() ? this : null, readsHeaders || filters ? this : null);
+        record.readBody(readsKeys ? this : null, readsHeaders || filters ? this : null);
         if (headers.isForAnotherGroup() || !settings.filter().accepts(conditions)) {
             return null;
         }
@@ -47,7 +49,7 @@ final class FactsReader implements RecordScan.HeaderSink, RecordScan.KeySink {
         if (settings.ttlMs() > 0 && sinceMs >= 0) {
             expiresMs = Math.min(expiresMs, Durations.plus(sinceMs, settings.ttlMs()));
         }
-        int key = settings.keyOrder() && record.hasKey() ? (hash == 0 ? 1 : hash) : 0;
+        int key = readsKeys && record.hasKey() ? (hash == 0 ? 1 : hash) : 0;
         return new RecordFacts(record.offset(), record.recordSize(), key, timestamp, dueMs, expiresMs);
     }
 

@@ -7,7 +7,7 @@ import io.moldau.common.TopicPartition;
 ///
 /// @param ready could be delivered now. What the leader has not read yet counts as ready
 /// @param inFlight are locked by a member, or wait for their dead letters
-/// @param blocked wait for an earlier record with their key
+/// @param blocked wait for an earlier record with their key, or have a parked key
 /// @param dead were rejected or reached the delivery limit since the group began; a plain group does not count them
 /// @param oldestAgeMs of the oldest unfinished record, from its due time if it has one; 0 if there is none, and -1 for
 ///     a plain group
@@ -40,7 +40,7 @@ public record QueueFigures(
         long ready = due + intake.unread(readableEnd);
         long inFlight = window.locked().size();
         long retrying = 0;
-        long blocked = 0;
+        long blocked = intake.parked().countRecords();
         long oldestMs = Math.min(nowMs, delays == null ? nowMs : delays.firstDueMs());
         for (QueuedRecord record : window.byOffset().values()) {
             long sinceMs = Math.max(record.facts.timestampMs(), record.facts.dueMs());

@@ -2,12 +2,17 @@ package io.moldau.broker.share;
 
 import io.moldau.broker.share.InFlightRecords.Span;
 import io.moldau.broker.share.QueueRecords.Now;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Decides when the records of a work queue enter its [QueueWindow]: as the log is read ahead, or when they are due.
-/// Pure; owned by [QueueRecords].
+/// Decides when the records of a work queue enter its [QueueWindow]: as the log is read ahead, when they are due, or
+/// when their parked key needs them. Pure; owned by [QueueRecords].
 final class QueueIntake {
 
     /// With the finished ranges between them, so many fit one record of the share coordinator.
@@ -23,9 +28,14 @@ final class QueueIntake {
 
     private static final int MAX_SCAN = 2_048;
 
+    /// Between two searches of a full window for failing keys.
+    private static final long SEARCH_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
     private final QueueSettings settings;
     private final WindowMemory memory;
     private final QueueWindow window;
+    private final ParkedKeys parked;
+    private final ParkingSurvey survey;
 
     /// Adds a record to the window, at a time in nanoseconds.
     private final ObjLongConsumer<QueuedRecord> entry;
@@ -48,6 +58,7 @@ final class QueueIntake {
     private boolean expiring;
 
     private boolean closed;
+    private @Nullable Now lastSearch;
 
     QueueIntake(
             String groupId,
@@ -64,15 +75,17 @@ final class QueueIntake {
         long start = loaded.start();
         long logEnd = loaded.logEnd();
         this.position = start;
-        for (RecordRun run : loaded.runs()) {
+        QueueState.Parked storedKeys = loaded.state().parked();
+        this.parked = new ParkedKeys(storedKeys, start, logEnd, window);
+        this.survey = new ParkingSurvey(window, parked);
+        for (RecordRun run : storedKeys == null ? loaded.runs() : storedKeys.runs()) {
             if (run.last() >= start && run.first() < logEnd) {
                 restored.put(run.first(), run.between(run.first(), Math.min(run.last(), logEnd - 1)));
             }
         }
         QueueState.Delays stored = loaded.state().delays();
         if (stored == null && settings.headers()) {
-            stored = DelayedRecords.beginningAt(
-                    restored.isEmpty() ? start : restored.lastEntry().getValue().last() + 1);
+            stored = DelayedRecords.beginningAt(restoredEnd());
         }
         this.delays = known != null || stored == null
                 ? known
@@ -86,8 +99,27 @@ final class QueueIntake {
         return delays != null;
     }
 
+    /// Parked records are found by their keys, also after key order is switched off.
+    boolean readsKeys() {
+        return settings.keyOrder() || !parked.isEmpty();
+    }
+
+    private RecordFacts inOrder(RecordFacts record) {
+        return settings.keyOrder() ? record : record.withoutKey();
+    }
+
     long position() {
         return position;
+    }
+
+    /// The position, or the end of the loaded ranges that it has still to pass.
+    long restoredEnd() {
+        return restored.isEmpty() ? position : restored.lastEntry().getValue().last() + 1;
+    }
+
+    /// No record from here on has been read, in this instance or an earlier one.
+    private long knownEnd() {
+        return Math.max(restoredEnd(), delays == null ? 0 : delays.storedEnd());
     }
 
     /// How many records the next scan may bring; 0 if there is to be none.
@@ -113,8 +145,8 @@ final class QueueIntake {
     /// The limit at which failing records keep others from the members; null if they do not. A window that is full of
     /// locked records, or of those behind them, is only a backlog.
     WindowStall.@Nullable Limit stalledAt(long readableEnd, long nowMs) {
-        boolean unread = position < readableEnd && room(scanLimit()) <= 0;
-        boolean due = delays != null && delays.firstDueMs() <= nowMs && dueBudget() <= 0;
+        boolean unread = keepsOutUnread(readableEnd);
+        boolean due = keepsOutDue(nowMs);
         // Each record that is given up lets another one in, so a few may be healthy.
         if (idle || window.readyCount() > 0 || !(unread || due) || window.countFailing() * 10 < window.size() * 9) {
             return null;
@@ -122,6 +154,14 @@ final class QueueIntake {
         return window.size() >= (unread ? scanLimit() : MAX_UNFINISHED)
                 ? WindowStall.Limit.RECORDS
                 : WindowStall.Limit.MEMORY;
+    }
+
+    private boolean keepsOutUnread(long readableEnd) {
+        return (position < readableEnd || parkedRead() != null) && room(scanLimit()) <= 0;
+    }
+
+    private boolean keepsOutDue(long nowMs) {
+        return delays != null && delays.firstDueMs() <= nowMs && dueBudget() <= 0;
     }
 
     /// After a load, a due record would pass an unfinished one with its key that has not been read again.
@@ -132,9 +172,9 @@ final class QueueIntake {
     /// Idle queues read ahead within a quarter of the node's share, and others within three quarters. The rest, and
     /// then the reserve, is for those whose members would otherwise get nothing.
     private int room(int most) {
-        long capacity = Math.max(minUnfinished(), memory.capacityWithin(idle && !expiring ? 1 : 3));
+        long capacity = Math.max(minUnfinished(), memory.capacityWithin(idle && !expiring ? 1 : 3) - parked.size());
         if (!idle && window.readyCount() == 0) {
-            capacity = Math.max(capacity, Math.min(window.size() + MIN_UNFINISHED, memory.capacity()));
+            capacity = Math.max(capacity, Math.min(window.size() + MIN_UNFINISHED, memory.capacity() - parked.size()));
         }
         return (int) (Math.min(most, capacity) - window.size());
     }
@@ -151,23 +191,24 @@ final class QueueIntake {
         int before = window.size();
         expiring = false;
         long end = scan.end();
-        for (RecordFacts record : scan.records()) {
-            expiring = record.expiresMs() <= now.ms() && !settings.deadLetterExpired();
-            // Due records that go first may have filled the window.
-            if (!hasItsTurn(record, now) || window.size() >= MAX_UNFINISHED || (idle && room(MAX_UNFINISHED) <= 0)) {
-                end = record.offset();
-                break;
-            }
-            if (delays != null && delays.governs(record)) {
-                if (record.offset() >= delays.storedEnd() && !delays.add(record)) {
-                    admitInTurn(record, true, 0, now.nanos());
+        for (RecordFacts read : scan.records()) {
+            if (parked.covers(read)) {
+                if (!isAccountedFor(read)) {
+                    parked.count(read);
                 }
                 continue;
             }
-
-            RecordRun stored = restoredAt(record.offset());
-            if (stored == null || !stored.state().isFinal()) {
-                admitInTurn(record, false, stored == null ? 0 : stored.deliveryCount(), now.nanos());
+            RecordFacts record = inOrder(read);
+            expiring = record.expiresMs() <= now.ms() && !settings.deadLetterExpired();
+            // Due records that go first may have filled the window.
+            boolean inTurn = (delays != null && record.offset() < delays.storedEnd()) || hasItsTurn(record, now);
+            if (!inTurn || window.size() >= MAX_UNFINISHED || (idle && room(MAX_UNFINISHED) <= 0)) {
+                end = record.offset();
+                break;
+            }
+            if (!isAccountedFor(record)) {
+                RecordRun stored = restoredAt(record.offset());
+                place(record, stored == null ? 0 : stored.deliveryCount(), now);
             }
         }
         boolean progress = window.size() - before != end - position;
@@ -176,11 +217,29 @@ final class QueueIntake {
         return progress;
     }
 
+    /// Whether the loaded state has a record from the position on as finished, waiting for its due time, or parked.
+    private boolean isAccountedFor(RecordFacts record) {
+        if (delays != null && delays.governs(record)) {
+            return record.offset() < delays.storedEnd();
+        }
+        RecordRun stored = restoredAt(record.offset());
+        return stored != null && stored.state().isFinal();
+    }
+
+    /// @param deliveries unless it has a due time
+    private void place(RecordFacts record, int deliveries, Now now) {
+        if (delays == null || !delays.governs(record)) {
+            admitInTurn(record, false, deliveries, now.nanos());
+        } else if (!delays.add(record)) {
+            admitInTurn(record, true, 0, now.nanos());
+        }
+    }
+
     /// Lets the delayed records go first that were due when a record with a key was written.
     ///
     /// @return false if the window cannot take them all now, or some may still have to be read again
     private boolean hasItsTurn(RecordFacts record, Now now) {
-        if (delays == null || record.key() == 0 || record.isDelayed() || record.offset() < delays.storedEnd()) {
+        if (delays == null || record.key() == 0 || record.isDelayed()) {
             return true;
         }
         long writtenMs = Math.min(record.timestampMs(), now.ms());
@@ -222,7 +281,11 @@ final class QueueIntake {
 
     void rescanned(RecordFacts.Scan scan) {
         if (delays != null) {
-            delays.rescanned(scan);
+            List<RecordFacts> records = scan.records().stream()
+                    .filter(it -> !parked.covers(it))
+                    .map(this::inOrder)
+                    .toList();
+            delays.rescanned(new RecordFacts.Scan(scan.from(), scan.end(), records));
         }
     }
 
@@ -237,6 +300,138 @@ final class QueueIntake {
 
     private void admit(RecordFacts facts, boolean delayed, int deliveries, long nowNanos) {
         entry.accept(new QueuedRecord(facts, delayed, deliveries), nowNanos);
+    }
+
+    // --- parked keys; none moves during a rescan, which would then miss its delayed records or add them twice ---
+
+    /// Not to be changed.
+    ParkedKeys parked() {
+        return parked;
+    }
+
+    /// Begins a survey if failing records have half of a window that keeps others out. Healthy backlogs are left
+    /// alone, because parked records are read up to three times and make every write larger.
+    ///
+    /// @return whether keys were parked
+    boolean reviewParking(long readableEnd, Now now) {
+        if (survey.isRunning()) {
+            return parkSurveyed();
+        }
+        if (settings.keyOrder()
+                && !idle
+                && (lastSearch == null || now.nanos() - lastSearch.nanos() >= SEARCH_NANOS)
+                && (keepsOutUnread(readableEnd) || keepsOutDue(now.ms()))) {
+            lastSearch = now;
+            if (window.countFailing() * 2 >= window.size()) {
+                survey.begin();
+            }
+        }
+        return false;
+    }
+
+    /// The offsets to read before keys can be parked; null if there are none.
+    @Nullable
+    Span survey() {
+        return survey.isRunning() && rescan() == null ? survey.nextRead(knownEnd()) : null;
+    }
+
+    /// @return whether keys were parked
+    boolean surveyed(RecordFacts.Scan scan) {
+        if (rescan() == null) {
+            survey.scanned(scan, knownEnd(), this::onlyWaits);
+        }
+        return parkSurveyed();
+    }
+
+    private boolean onlyWaits(RecordFacts record) {
+        QueuedRecord entered = window.byOffset().get(record.offset());
+        if (entered != null) {
+            return entered.onlyWaits();
+        }
+        boolean unread = record.offset() >= position && !isAccountedFor(record);
+        if (delays != null && delays.governs(record)) {
+            return unread || delays.holds(record);
+        }
+        RecordRun stored = restoredAt(record.offset());
+        return unread && (stored == null || stored.deliveryCount() == 0);
+    }
+
+    private boolean parkSurveyed() {
+        Map<Integer, Long> starts = rescan() == null ? survey.takeResults(knownEnd()) : Map.of();
+        var delayed = new HashMap<Integer, Integer>();
+        if (delays != null && !starts.isEmpty()) {
+            delays.removeIf((_, offset, key) -> {
+                boolean parks = offset >= starts.getOrDefault(key, Long.MAX_VALUE);
+                if (parks) {
+                    delayed.merge(key, 1, Integer::sum);
+                }
+                return parks;
+            });
+        }
+        starts.forEach((key, from) -> {
+            List<QueuedRecord> waiting = window.waitingFrom(key, from);
+            waiting.forEach(window::remove);
+            parked.park(key, from, (long) waiting.size() + delayed.getOrDefault(key, 0));
+            parked.setFloor(key, from);
+        });
+        return !starts.isEmpty();
+    }
+
+    /// After a load, the earlier records of a parked key enter first.
+    private @Nullable Span parkedRead() {
+        return parked.isEmpty()
+                        || position < knownEnd()
+                        || (delays != null && (delays.isRescanning() || delays.hasReopened()))
+                ? null
+                : parked.nextRead(position);
+    }
+
+    /// Whether a parked key needs records, even if there is no place for them.
+    boolean owesParkedKey() {
+        return parkedRead() != null;
+    }
+
+    /// The offsets to read for parked keys; null if there are none, or no place for their records.
+    @Nullable
+    Span resumption() {
+        Span span = parkedRead();
+        return span != null && scanBudget() > 0 ? span : null;
+    }
+
+    void resumed(RecordFacts.Scan scan, Now now) {
+        if (parkedRead() == null) {
+            return;
+        }
+        parked.resume(scan, read -> {
+            RecordFacts record = inOrder(read);
+            if (!hasItsTurn(record, now) || room(scanLimit()) <= 0) {
+                return false;
+            }
+            place(record, 0, now);
+            return true;
+        });
+    }
+
+    /// A record has left the window for good.
+    void finished(RecordFacts record) {
+        parked.finished(record);
+        survey.finished(record);
+    }
+
+    /// The unfinished ranges from the position to the [#restoredEnd].
+    List<RecordRun> unreadRuns() {
+        var runs = new ArrayList<RecordRun>();
+        long next = position;
+        for (RecordRun run : restored.values()) {
+            if (next < run.first()) {
+                runs.add(RecordRun.settled(next, run.first() - 1, RecordState.AVAILABLE, 0));
+            }
+            if (!run.state().isFinal()) {
+                runs.add(run.between(Math.max(next, run.first()), run.last()));
+            }
+            next = run.last() + 1;
+        }
+        return runs;
     }
 
     // --- due records ---
@@ -290,6 +485,7 @@ final class QueueIntake {
         if (delays == null
                 || settings.headers()
                 || !delays.isEmpty()
+                || !parked.isEmpty()
                 || !window.delayed().isEmpty()
                 || position < delays.storedEnd()) {
             return false;
@@ -305,7 +501,8 @@ final class QueueIntake {
         long deleted = delays == null ? 0 : delays.advanceTo(logStart);
         position = Math.max(position, logStart);
         skipFinished();
-        return deleted;
+        survey.advanceTo(logStart);
+        return deleted + parked.advanceTo(logStart, knownEnd());
     }
 
     /// How many offsets below `end` have not been read, and are not known to be finished.
@@ -339,9 +536,9 @@ final class QueueIntake {
                 * WindowMemory.RECORD_BYTES;
     }
 
-    /// After the window has changed its size.
+    /// After the window has changed its size. A parked key counts as one record.
     void countMemory() {
-        memory.count(closed ? 0 : window.size());
+        memory.count(closed ? 0 : window.size() + parked.size());
     }
 
     void close() {

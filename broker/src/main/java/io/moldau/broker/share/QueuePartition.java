@@ -9,6 +9,7 @@ import io.moldau.broker.share.InFlightRecords.Span;
 import io.moldau.broker.share.InFlightRecords.Verdict;
 import io.moldau.broker.share.QueueRecords.Now;
 import io.moldau.common.ApiException;
+import io.moldau.common.MoldauVersion;
 import io.moldau.common.memory.MemoryShare;
 import io.moldau.common.time.TimerTask;
 import io.moldau.wire.protocol.MalformedMessageException;
@@ -66,6 +67,18 @@ public final class QueuePartition {
             List<AcquiredRecords> acquired,
             @Nullable String failure) {}
 
+    /// What the log is read for.
+    private enum Pass {
+        NEW,
+        DELAYED,
+        SURVEY,
+        PARKED
+    }
+
+    private record Read(Pass pass, long from, long end) {}
+
+    private static final List<Pass> PASSES = List.of(Pass.values());
+
     private final SharePartition owner;
     private final SharePartition.Services shared;
     private final QueueSettings settings;
@@ -74,8 +87,8 @@ public final class QueuePartition {
     private final QueueReader reader;
     private final DuePrefetch prefetch;
     private final String groupId;
-    private final ReadStall scanStall = new ReadStall();
-    private final ReadStall rescanStall = new ReadStall();
+    private final List<ReadStall> readStalls =
+            PASSES.stream().map(_ -> new ReadStall()).toList();
     private final ReadStall deliveryStall = new ReadStall();
     private final WindowStall windowStall = new WindowStall();
 
@@ -84,7 +97,7 @@ public final class QueuePartition {
     private @Nullable TimerTask timer;
     private long nextReadNanos;
     private long nextSaveNanos;
-    private boolean rescanIsNext;
+    private Pass lastPass = PASSES.getLast();
 
     /// Of the background step.
     private @Nullable String lastFailure;
@@ -175,9 +188,9 @@ public final class QueuePartition {
         }
         Now now = now();
         long wait = Math.min(records.nanosUntilTick(now), prefetch.dropIfOld(now.nanos()));
-        if (intake.rescan() != null || (intake.position() < readableEnd() && intake.scanBudget() > 0)) {
+        if (nextRead(readableEnd()) != null) {
             wait = Math.min(wait, nextReadNanos - now.nanos());
-        } else if (intake.position() < owner.partition().highWatermark()) {
+        } else if (intake.position() < owner.partition().highWatermark() || intake.owesParkedKey()) {
             wait = Math.min(wait, FULL_WINDOW_NANOS);
         }
         if (records.hasProgress()) {
@@ -237,28 +250,56 @@ public final class QueuePartition {
         }
     }
 
-    /// New records and the rescan take turns, so that a long rescan holds up delayed records only.
+    /// Under the monitor.
+    ///
+    /// @return null if that pass has nothing to read now
+    private @Nullable Span pending(Pass pass, long readableEnd) {
+        return switch (pass) {
+            case NEW ->
+                intake.position() < readableEnd && intake.scanBudget() > 0
+                        ? new Span(intake.position(), readableEnd - 1)
+                        : null;
+            case DELAYED -> intake.rescan();
+            case SURVEY -> intake.survey();
+            case PARKED -> intake.resumption();
+        };
+    }
+
+    /// Under the monitor. The passes take turns, so that a long one holds up only its own records.
+    private @Nullable Read nextRead(long readableEnd) {
+        int last = PASSES.indexOf(lastPass);
+        for (int i = 1; i <= PASSES.size(); i++) {
+            Pass pass = PASSES.get((last + i) % PASSES.size());
+            Span span = pending(pass, readableEnd);
+            if (span != null) {
+                return new Read(pass, span.first(), span.last() + 1);
+            }
+        }
+        return null;
+    }
+
     private void readAhead() {
-        long from;
-        long end = readableEnd();
+        long readableEnd = readableEnd();
+        Read read;
         int most;
-        boolean again;
         FactsReader facts;
         synchronized (owner) {
-            Span rescan = intake.rescan();
-            most = intake.position() < end ? intake.scanBudget() : 0;
-            again = rescan != null && (rescanIsNext || most == 0);
+            read = nextRead(readableEnd);
             if (owner.isStopping()
-                    || (most == 0 && !again)
+                    || read == null
                     || nextReadNanos - shared.time().nanoseconds() > 0) {
                 return;
             }
-            rescanIsNext = !again;
-            from = again ? Objects.requireNonNull(rescan).first() : intake.position();
-            end = again ? Objects.requireNonNull(rescan).last() + 1 : end;
+            lastPass = read.pass();
+            most = Math.max(1, intake.scanBudget());
             facts = new FactsReader(
-                    groupId, owner.partition().topicPartition().topic(), settings, intake.readsHeaders());
+                    groupId,
+                    owner.partition().topicPartition().topic(),
+                    settings,
+                    intake.readsHeaders(),
+                    intake.readsKeys());
         }
+        long from = read.from();
         if (settings.headers()) {
             owner.standbys().closeIfMemoryIsShort();
         }
@@ -266,9 +307,11 @@ public final class QueuePartition {
         String problem = null;
         long pauseNanos = FAILED_READ_NANOS;
         try {
-            scan = again
-                    ? reader.rescan(from, end, isolation(), facts)
-                    : reader.scan(from, end, most, isolation(), facts);
+            scan = switch (read.pass()) {
+                case NEW -> reader.scan(from, read.end(), most, isolation(), facts);
+                case DELAYED -> reader.rescan(from, read.end(), isolation(), facts);
+                case SURVEY, PARKED -> reader.scanAgain(from, read.end(), isolation(), facts);
+            };
             pauseNanos = scan == null ? EMPTY_READ_NANOS : 0;
             lastFailure = null;
             problem = scan == null && owner.partition().tier().isRemote(from)
@@ -280,9 +323,9 @@ public final class QueuePartition {
         } finally {
             // The topic may have got its due times while these records were produced.
             owner.checkSettings();
-            apply(scan, again, pauseNanos);
+            apply(scan, read.pass(), pauseNanos);
         }
-        (again ? rescanStall : scanStall).update(from, problem, shared.time().nanoseconds());
+        stall(read.pass()).update(from, problem, shared.time().nanoseconds());
     }
 
     private void failed(long offset, String reason) {
@@ -299,7 +342,7 @@ public final class QueuePartition {
         }
     }
 
-    private void apply(RecordFacts.@Nullable Scan scan, boolean again, long pauseNanos) {
+    private void apply(RecordFacts.@Nullable Scan scan, Pass pass, long pauseNanos) {
         long logStart = owner.partition().logStartOffset();
         synchronized (owner) {
             Now now = now();
@@ -307,10 +350,13 @@ public final class QueuePartition {
             if (owner.isStopping()) {
                 return;
             }
-            if (scan != null && again) {
-                records.rescanned(scan);
-            } else if (scan != null) {
-                records.scanned(scan, now);
+            if (scan != null) {
+                switch (pass) {
+                    case NEW -> records.scanned(scan, now);
+                    case DELAYED -> records.rescanned(scan);
+                    case SURVEY -> records.surveyed(scan);
+                    case PARKED -> records.resumed(scan, now);
+                }
             }
             records.advanceTo(logStart, now.nanos());
         }
@@ -318,6 +364,7 @@ public final class QueuePartition {
 
     private void tick() {
         var terms = owner.unlockTerms();
+        boolean mayPark = shared.settings().level().isAtLeast(MoldauVersion.LEVEL_13);
         Verdict.Accepted ended;
         boolean saves;
         boolean ready;
@@ -328,6 +375,9 @@ public final class QueuePartition {
             Now now = now();
             ended = records.tick(terms, now);
             owner.decided(ended);
+            if (mayPark) {
+                records.reviewParking(readableEnd(), now);
+            }
             saves = records.hasProgress() && nextSaveNanos - now.nanos() <= 0;
             nextSaveNanos = saves ? now.nanos() + SAVE_NANOS : nextSaveNanos;
             ready = records.hasReady(Integer.MAX_VALUE);
@@ -379,18 +429,22 @@ public final class QueuePartition {
         ReadStall stall;
         synchronized (owner) {
             // DeleteRecords or expiry may have moved it on without another read.
-            Span rescan = intake.rescan();
-            if (scanStall.offset() == intake.position()) {
-                stall = scanStall;
-            } else if (rescan != null && rescanStall.offset() == rescan.first()) {
-                stall = rescanStall;
-            } else if (records.isUnfinished(deliveryStall.offset())) {
-                stall = deliveryStall;
-            } else {
-                return null;
-            }
+            stall = PASSES.stream()
+                    .filter(this::isAtFailedRead)
+                    .map(this::stall)
+                    .findFirst()
+                    .orElse(records.isUnfinished(deliveryStall.offset()) ? deliveryStall : null);
         }
-        return stall.describe(groupId, owner.partition());
+        return stall == null ? null : stall.describe(groupId, owner.partition());
+    }
+
+    private boolean isAtFailedRead(Pass pass) {
+        Span next = pass == Pass.NEW ? new Span(intake.position(), intake.position()) : pending(pass, 0);
+        return next != null && next.first() == stall(pass).offset();
+    }
+
+    private ReadStall stall(Pass pass) {
+        return readStalls.get(PASSES.indexOf(pass));
     }
 
     /// Under the monitor. Unreadable records take turns, so the first one stands for all until it is read or ends.
@@ -408,6 +462,12 @@ public final class QueuePartition {
             if (deliveryStall.offset() < 0 || deliveryStall.offset() == offset) {
                 deliveryStall.update(offset, i < delivery.handled() ? null : problem, now);
             }
+        }
+    }
+
+    int parkedKeys() {
+        synchronized (owner) {
+            return intake.parked().size();
         }
     }
 
@@ -487,7 +547,7 @@ public final class QueuePartition {
 
     /// Whether it has read as far as it is going to for now.
     boolean hasCaughtUp() {
-        return intake.rescan() == null && (intake.position() >= readableEnd() || intake.scanBudget() == 0);
+        return nextRead(readableEnd()) == null;
     }
 
     void close() {

@@ -46,6 +46,7 @@ final class QueueReader {
     private static final int MAX_DOWNLOADS = 16;
 
     private static final int RESCAN_RECORDS = 8_192;
+    private static final int REPEATED_RECORDS = 2_048;
 
     // What one background task prefetches.
     private static final int PREFETCH_RECORDS = 2_048;
@@ -101,22 +102,33 @@ final class QueueReader {
                 : partition.highWatermark();
     }
 
+    private enum Kind {
+        FIRST,
+        AGAIN,
+        ONLY_DELAYED
+    }
+
     /// @param most records in the result
     /// @return null if the log has nothing at `from` now
     RecordFacts.@Nullable Scan scan(long from, long end, int most, FetchIsolation isolation, FactsReader facts)
             throws IOException {
-        return scan(from, end, most, isolation, facts, false);
+        return scan(from, end, most, isolation, facts, Kind.FIRST);
+    }
+
+    /// A scan of records that have been counted before.
+    RecordFacts.@Nullable Scan scanAgain(long from, long end, FetchIsolation isolation, FactsReader facts)
+            throws IOException {
+        return scan(from, end, REPEATED_RECORDS, isolation, facts, Kind.AGAIN);
     }
 
     /// A scan for delayed records alone.
     RecordFacts.@Nullable Scan rescan(long from, long end, FetchIsolation isolation, FactsReader facts)
             throws IOException {
-        return scan(from, end, RESCAN_RECORDS, isolation, facts, true);
+        return scan(from, end, RESCAN_RECORDS, isolation, facts, Kind.ONLY_DELAYED);
     }
 
     private RecordFacts.@Nullable Scan scan(
-            long from, long end, int most, FetchIsolation isolation, FactsReader facts, boolean onlyDelayed)
-            throws IOException {
+            long from, long end, int most, FetchIsolation isolation, FactsReader facts, Kind kind) throws IOException {
         FetchedRecords read;
         try {
             int bytes = Math.clamp((long) most * averageRecordBytes, MIN_READ_BYTES, READ_BYTES);
@@ -127,7 +139,7 @@ final class QueueReader {
         if (read == null) {
             return null;
         }
-        var scan = new Scanning(from, end, most, facts, onlyDelayed);
+        var scan = new Scanning(from, end, most, facts, kind);
         try {
             read.forEach(scan);
         } catch (IOException | ApiException | DecompressionLimitException e) {
@@ -150,17 +162,17 @@ final class QueueReader {
         private final long end;
         private final int most;
         private final FactsReader facts;
-        private final boolean onlyDelayed;
+        private final Kind kind;
         private long next;
         private long seen;
         private long bytes;
 
-        Scanning(long from, long end, int most, FactsReader facts, boolean onlyDelayed) {
+        Scanning(long from, long end, int most, FactsReader facts, Kind kind) {
             this.next = from;
             this.end = end;
             this.most = most;
             this.facts = facts;
-            this.onlyDelayed = onlyDelayed;
+            this.kind = kind;
         }
 
         @Override
@@ -195,8 +207,8 @@ final class QueueReader {
                 }
                 RecordFacts record = facts.read(records);
                 if (record == null) {
-                    counters.filtered(onlyDelayed ? 0 : 1);
-                } else if (!onlyDelayed || record.isDelayed()) {
+                    counters.filtered(kind == Kind.FIRST ? 1 : 0);
+                } else if (kind != Kind.ONLY_DELAYED || record.isDelayed()) {
                     found.add(record);
                 }
                 next = records.offset() + 1;

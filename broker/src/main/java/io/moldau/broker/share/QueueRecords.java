@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The log is read ahead of the consumers. A record is then finished at once (it is not for the group), waits among
 /// the [DelayedRecords], or enters the [QueueWindow]. Only unfinished records count against a limit, so one that
-/// waits does not stop the partition.
+/// waits does not stop the partition. Those behind a failing key go back to the log when they fill the window
+/// ([ParkedKeys]).
 final class QueueRecords implements RecordLedger {
 
     /// Both clocks.
@@ -89,6 +90,26 @@ final class QueueRecords implements RecordLedger {
     void rescanned(RecordFacts.Scan scan) {
         intake.rescanned(scan);
         hasProgress |= intake.rescan() == null && hasUnsavedStart();
+    }
+
+    /// For the records of [QueueIntake#survey].
+    void surveyed(RecordFacts.Scan scan) {
+        hasProgress |= intake.surveyed(scan);
+        intake.countMemory();
+    }
+
+    /// For the records of [QueueIntake#resumption].
+    void resumed(RecordFacts.Scan scan, Now now) {
+        long before = intake.parked().countRecords();
+        intake.resumed(scan, now);
+        hasProgress |= intake.parked().countRecords() != before;
+        intake.countMemory();
+    }
+
+    /// Parks failing keys if they keep other records out of the window. Needs level 13.
+    void reviewParking(long readableEnd, Now now) {
+        hasProgress |= intake.reviewParking(readableEnd, now);
+        intake.countMemory();
     }
 
     private void enter(QueuedRecord record, long nowNanos) {
@@ -225,6 +246,7 @@ final class QueueRecords implements RecordLedger {
 
     private void finish(QueuedRecord record, long nowNanos) {
         QueuedRecord unblocked = window.remove(record);
+        intake.finished(record.facts);
         if (unblocked != null) {
             offer(unblocked, nowNanos);
         }

@@ -3,6 +3,7 @@ package io.moldau.broker.share;
 import io.moldau.broker.share.InFlightRecords.Snapshot;
 import io.moldau.broker.share.InFlightRecords.Span;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.TreeMap;
@@ -43,6 +44,7 @@ final class QueueSnapshots {
     long startOffset() {
         DelayedRecords delays = intake.delays();
         long start = Math.min(intake.position(), delays == null ? Long.MAX_VALUE : delays.lowestOffset());
+        start = Math.min(start, intake.parked().lowestOffset());
         for (QueuedRecord record : window.byOffset().headMap(start).values()) {
             if (!record.finishing) {
                 return record.offset();
@@ -64,10 +66,33 @@ final class QueueSnapshots {
     Snapshot next(List<Span> spans) {
         long start = startOffset();
         long position = intake.position();
-        var runs = new ArrayList<RecordRun>();
-        long scannedFrom = Math.max(unsavedFrom, start);
         var changed = new LinkedHashSet<>(spans);
         changed.addAll(changes.takeUnsaved());
+        // Kafka's state stands still while a key is parked, and is written whole afterwards.
+        QueueState.Parked parked = intake.parked().isEmpty() ? null : parked();
+        List<RecordRun> runs = parked == null ? runs(changed, start, position) : List.of();
+        unsavedFrom = parked == null ? position : start;
+        savedStart = start;
+        DelayedRecords delays = intake.delays();
+        QueueState.Delays waiting = delays == null ? null : delays.state(position, open());
+        var state = new QueueState(++sequence, changes.dead(), changes.expired(), waiting, null, parked);
+        return new Snapshot(start, finishedFrom(start), runs, state.encode());
+    }
+
+    private QueueState.Parked parked() {
+        var unfinished = new ArrayList<RecordRun>();
+        for (QueuedRecord record : window.byOffset().values()) {
+            if (!record.delayed && !record.finishing) {
+                addAvailable(record, unfinished);
+            }
+        }
+        unfinished.addAll(intake.unreadRuns());
+        return new QueueState.Parked(intake.parked().state(), intake.restoredEnd(), unfinished);
+    }
+
+    private List<RecordRun> runs(Collection<Span> changed, long start, long position) {
+        var runs = new ArrayList<RecordRun>();
+        long scannedFrom = Math.max(unsavedFrom, start);
         for (Span span : changed) {
             long first = Math.max(span.first(), start);
             long last = Math.min(span.last(), scannedFrom - 1);
@@ -78,12 +103,7 @@ final class QueueSnapshots {
         if (scannedFrom < position) {
             addRuns(scannedFrom, position - 1, runs);
         }
-        unsavedFrom = position;
-        savedStart = start;
-        DelayedRecords delays = intake.delays();
-        var state = new QueueState(
-                ++sequence, changes.dead(), changes.expired(), delays == null ? null : delays.state(position, open()));
-        return new Snapshot(start, finishedFrom(start), runs, state.encode());
+        return runs;
     }
 
     /// Records with a due time are finished as far as Kafka's state is concerned.
@@ -98,17 +118,21 @@ final class QueueSnapshots {
                 runs.add(RecordRun.settled(from, offset - 1, RecordState.ARCHIVED, FINISHED_COUNT));
             }
             if (record.deliveries > 0) {
-                var run = RecordRun.settled(offset, offset, RecordState.AVAILABLE, record.deliveries);
-                boolean joins = !runs.isEmpty()
-                        && runs.getLast().last() + 1 == offset
-                        && runs.getLast().isLike(run);
-                runs.add(joins ? runs.removeLast().joinedWith(run) : run);
+                addAvailable(record, runs);
             }
             from = offset + 1;
         }
         if (from <= last) {
             runs.add(RecordRun.settled(from, last, RecordState.ARCHIVED, FINISHED_COUNT));
         }
+    }
+
+    private static void addAvailable(QueuedRecord record, List<RecordRun> runs) {
+        var run = RecordRun.settled(record.offset(), record.offset(), RecordState.AVAILABLE, record.deliveries);
+        boolean joins = !runs.isEmpty()
+                && runs.getLast().last() + 1 == record.offset()
+                && runs.getLast().isLike(run);
+        runs.add(joins ? runs.removeLast().joinedWith(run) : run);
     }
 
     private TreeMap<Long, Integer> open() {
@@ -127,7 +151,10 @@ final class QueueSnapshots {
         if (delays != null && (delays.isRescanning() || intake.position() < delays.storedEnd())) {
             return 0;
         }
-        long unfinished = window.size() - changes.finishing() + (delays == null ? 0 : delays.size());
+        long unfinished = window.size()
+                - changes.finishing()
+                + intake.parked().countRecords()
+                + (delays == null ? 0 : delays.size());
         return Math.clamp(intake.position() - start - unfinished, 0, Integer.MAX_VALUE);
     }
 }

@@ -129,7 +129,7 @@ final class QueueStandby implements PartitionWatcher {
 
     /// @return false if there is nothing to keep
     private synchronized boolean follow(StoredState.Loaded.Found found) {
-        QueueState.Delays stored = found.queue().delays();
+        QueueState.Delays stored = delaysToFollow(found.queue());
         if (over || stored == null || stored.lowest() >= stored.end()) {
             return false;
         }
@@ -144,6 +144,11 @@ final class QueueStandby implements PartitionWatcher {
         }
         size = delays.size();
         return true;
+    }
+
+    /// The delayed records of a parked key leave and enter the index outside the order of the cursor.
+    private static QueueState.@Nullable Delays delaysToFollow(QueueState state) {
+        return state.parked() == null ? state.delays() : null;
     }
 
     private void scan() {
@@ -172,8 +177,12 @@ final class QueueStandby implements PartitionWatcher {
 
     private RecordFacts.@Nullable Scan read(long from, long end) {
         try {
-            var facts =
-                    new FactsReader(key.groupId(), partition.topicPartition().topic(), view.settings(), true);
+            var facts = new FactsReader(
+                    key.groupId(),
+                    partition.topicPartition().topic(),
+                    view.settings(),
+                    true,
+                    view.settings().keyOrder());
             return reader.rescan(from, end, view.isolation(), facts);
         } catch (IOException | ApiException | MalformedMessageException e) {
             // No delivery depends on it: as the leader, this node would read on from here and report the failure.
@@ -198,7 +207,7 @@ final class QueueStandby implements PartitionWatcher {
         if (kept == null) {
             return null;
         }
-        QueueState.Delays stored = loaded.state().delays();
+        QueueState.Delays stored = delaysToFollow(loaded.state());
         if (stored == null
                 || !led.equals(partition)
                 || !view.equals(view(settings))

@@ -2,9 +2,11 @@ package io.moldau.broker.share;
 
 import io.moldau.broker.share.QueuedRecord.Stage;
 import io.moldau.broker.share.RecordRun.Lock;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -135,6 +137,49 @@ final class QueueWindow {
             }
         }
         return count;
+    }
+
+    /// Those whose first record is retried. Too slow for each delivery.
+    List<Integer> failingKeys() {
+        return lastOfKey.keySet().stream().filter(this::isFailing).toList();
+    }
+
+    boolean isFailing(int key) {
+        QueuedRecord first = lastOfKey.get(key);
+        while (first != null && first.earlierOfKey != null) {
+            first = first.earlierOfKey;
+        }
+        return first != null && first.isRetried();
+    }
+
+    /// @param most it counts no further
+    int countOfKey(int key, int most) {
+        int count = 0;
+        for (QueuedRecord it = lastOfKey.get(key); it != null && count < most; it = it.earlierOfKey) {
+            count++;
+        }
+        return count;
+    }
+
+    /// The offset from which all records of the key only wait.
+    long waitingStart(int key) {
+        long start = 0;
+        for (QueuedRecord it = lastOfKey.get(key); it != null; it = it.earlierOfKey) {
+            start = it.onlyWaits() ? start : Math.max(start, it.offset() + 1);
+        }
+        return start;
+    }
+
+    /// The key's records from that offset and from its [#waitingStart] on.
+    List<QueuedRecord> waitingFrom(int key, long offset) {
+        long from = Math.max(offset, waitingStart(key));
+        var waiting = new ArrayList<QueuedRecord>();
+        for (QueuedRecord it = lastOfKey.get(key); it != null; it = it.earlierOfKey) {
+            if (it.offset() >= from) {
+                waiting.add(it);
+            }
+        }
+        return waiting;
     }
 
     int readyCount() {

@@ -62,6 +62,11 @@ final class QueuedRecord {
                 && deliveries > (stage == Stage.LOCKED ? 1 : 0);
     }
 
+    /// Whether nothing has happened to it that reading it again would lose.
+    boolean onlyWaits() {
+        return stage == Stage.BLOCKED && deliveries == 0;
+    }
+
     long offset() {
         return facts.offset();
     }

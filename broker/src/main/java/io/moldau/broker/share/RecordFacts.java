@@ -16,6 +16,10 @@ record RecordFacts(long offset, int size, int key, long timestampMs, long dueMs,
     /// The records from `from` to `end`, exclusive, that are for the group.
     record Scan(long from, long end, List<RecordFacts> records) {}
 
+    RecordFacts withoutKey() {
+        return key == 0 ? this : new RecordFacts(offset, size, 0, timestampMs, dueMs, expiresMs);
+    }
+
     boolean isDelayed() {
         return dueMs >= 0;
     }

@@ -439,7 +439,9 @@ public final class SharePartition implements PartitionWatcher {
         QueueSettings wanted = wantedSettings();
         readsCommitted = services.settings().isReadCommitted(key.groupId());
         long logStart = partition.logStartOffset();
-        boolean isPlain = wanted.isPlain() && found.queue().delays() == null;
+        boolean isPlain = wanted.isPlain()
+                && found.queue().delays() == null
+                && found.queue().parked() == null;
         // A plain group does not update what it stored as a work queue.
         long logEnd = isPlain ? partition.logEndOffset() : validEnd;
         long start = Math.clamp(found.startOffset(), logStart, Math.max(logStart, logEnd));

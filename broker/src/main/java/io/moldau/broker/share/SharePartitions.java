@@ -137,6 +137,14 @@ public final class SharePartitions implements AutoCloseable {
         return standbys.records();
     }
 
+    /// The keys that the work queues of this node have parked.
+    public long parkedKeys() {
+        return all.values().stream()
+                .flatMap(it -> Stream.ofNullable(it.queue()))
+                .mapToLong(QueuePartition::parkedKeys)
+                .sum();
+    }
+
     /// Of no more than so many of the work queues that are loaded.
     public List<QueueFigures> queueFigures(int most) {
         return all.values().stream()

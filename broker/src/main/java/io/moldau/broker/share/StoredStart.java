@@ -8,7 +8,7 @@ import java.io.IOException;
 /// What retention needs of a share group's stored state in one partition. Pure.
 ///
 /// @param offset -1 if the group has not chosen one yet
-/// @param delays whether delayed records may be waiting
+/// @param delays whether delayed or parked records may be waiting, which keep the group a work queue
 /// @param position an encoded [WriterPosition]; empty if the state has none
 public record StoredStart(long offset, boolean delays, ByteString position) {
 
@@ -26,7 +26,8 @@ public record StoredStart(long offset, boolean delays, ByteString position) {
                 out.flush();
             }
             QueueState.Delays delays = state.delays();
-            return new StoredStart(offset, delays != null && delays.lowest() < delays.end(), position.toByteString());
+            boolean waiting = state.parked() != null || (delays != null && delays.lowest() < delays.end());
+            return new StoredStart(offset, waiting, position.toByteString());
         } catch (IOException _) {
             return UNREADABLE;
         }

@@ -797,6 +797,6 @@ class QueueRecordsTest {
         assertThat(QueueState.decode(
                         ByteString.fromHex("01" + "0500000000000000" + "0607" + "021204d00f06" + "00010500")))
                 .isEqualTo(new QueueState(5, 6, 7, delays));
-        assertThatThrownBy(() -> QueueState.decode(ByteString.fromHex("03"))).hasMessageContaining("format version 3");
+        assertThatThrownBy(() -> QueueState.decode(ByteString.fromHex("05"))).hasMessageContaining("format version 5");
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.moldau.log.epoch.LeaderEpochHistory;
 import java.io.IOException;
+import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -14,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class QueueStateTest {
 
     @Test
-    void bothVersionsKeepTheirBytes() throws IOException {
+    void theFirstTwoVersionsKeepTheirBytes() throws IOException {
         var first = ByteString.fromHex("01" + "0700000000000000" + "0203");
         var second = ByteString.fromHex("02" + "0700000000000000" + "64" + "02" + "0100" + "0514" + "0203");
         var position = new WriterPosition(100, history("1@0 5@20"));
@@ -22,7 +23,25 @@ class QueueStateTest {
         assertThat(new QueueState(7, 2, 3, null).encode()).isEqualTo(first);
         assertThat(QueueState.withPosition(first, position)).isEqualTo(second);
         assertThat(QueueState.decode(first)).isEqualTo(new QueueState(7, 2, 3, null));
-        assertThat(QueueState.decode(second)).isEqualTo(new QueueState(7, 2, 3, null, position));
+        assertThat(QueueState.decode(second)).isEqualTo(new QueueState(7, 2, 3, null, position, null));
+    }
+
+    @Test
+    void theVersionWithParkedKeysKeepsItsBytes() throws IOException {
+        var bytes = ByteString.fromHex("04" + "0700000000000000" + "64010100" + "0203" + "01" + "feffffff0c28" + "63"
+                + "02" + "0a0104" + "050300" + "021204d00f06");
+        var position = new WriterPosition(100, history("1@0"));
+        var parked = new QueueState.Parked(
+                List.of(new QueueState.ParkedKey(-2, 12, 40)),
+                99,
+                List.of(
+                        RecordRun.settled(10, 10, RecordState.AVAILABLE, 4),
+                        RecordRun.settled(16, 18, RecordState.AVAILABLE, 0)));
+        var state =
+                new QueueState(7, 2, 3, new QueueState.Delays(1, 9, 2, 1_000, 3, new TreeMap<>()), position, parked);
+
+        assertThat(QueueState.withPosition(state.encode(), position)).isEqualTo(bytes);
+        assertThat(QueueState.decode(bytes)).isEqualTo(state);
     }
 
     @ParameterizedTest(name = "{0}")
@@ -69,7 +88,7 @@ class QueueStateTest {
 
     @Test
     void anUnreadableStateHoldsAllRecords() {
-        assertThat(StoredStart.of(9, ByteString.fromHex("03"))).isEqualTo(new StoredStart(-1, true, ByteString.EMPTY));
+        assertThat(StoredStart.of(9, ByteString.fromHex("05"))).isEqualTo(new StoredStart(-1, true, ByteString.EMPTY));
         assertThat(new StoredStart(9, false, ByteString.fromHex("ff")).offsetIn(history("1@0"), 100))
                 .isEqualTo(-1);
     }

@@ -13,6 +13,7 @@ public final class TestShareSettings implements ShareGroupSettings {
     public volatile boolean isReadCommitted;
     public volatile boolean isRenewAllowed = true;
     public volatile boolean isDeliveryCountStrict;
+    public volatile MoldauVersion level = MoldauVersion.LATEST;
     public volatile QueueSettings queue = QueueSettings.NONE;
 
     @Override
@@ -37,7 +38,7 @@ public final class TestShareSettings implements ShareGroupSettings {
 
     @Override
     public MoldauVersion level() {
-        return MoldauVersion.LATEST;
+        return level;
     }
 
     @Override

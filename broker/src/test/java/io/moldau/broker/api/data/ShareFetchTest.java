@@ -7,11 +7,13 @@ import io.moldau.broker.net.NetworkConfig;
 import io.moldau.broker.replica.AppendTerms;
 import io.moldau.broker.request.RequestMetrics;
 import io.moldau.broker.share.DeadRecords;
+import io.moldau.broker.share.QueueFigures;
 import io.moldau.broker.share.QueueSettings;
 import io.moldau.broker.share.ShareCounters;
 import io.moldau.broker.share.ShareGroupSettings.OffsetReset;
 import io.moldau.broker.share.ShareSession;
 import io.moldau.common.Errors;
+import io.moldau.common.MoldauVersion;
 import io.moldau.common.Uuid;
 import io.moldau.common.memory.MemoryShare;
 import io.moldau.common.memory.MemoryUse;
@@ -552,6 +554,41 @@ class ShareFetchTest {
 
     private static QueueSettings keyOrder() {
         return new QueueSettings(false, QueueSettings.NONE.backoff(), 0, false, true, HeaderFilter.ALL);
+    }
+
+    private void produceWithKey(int key, int count) {
+        var batch = new BatchBuilder();
+        for (int i = 0; i < count; i++) {
+            batch.append(1000, new byte[] {(byte) key}, new byte[1]);
+        }
+        produce(batch.build());
+    }
+
+    @Test
+    void aFailingKeyIsParkedFromLevel13On() {
+        var backoff = new QueueSettings.Backoff(3_600_000, 3_600_000, 1, 0);
+        node.shareSettings.queue = new QueueSettings(false, backoff, 0, false, true, HeaderFilter.ALL);
+        node.shareSettings.level = MoldauVersion.LEVEL_12;
+        produceWithKey(1, 1);
+        assertThat(fetch("a", 0)).containsExactly("0-0 x1");
+        assertThat(acknowledge("a", 1, 0, 0, 2)).isEqualTo(Errors.NONE);
+        produceWithKey(1, 11_999);
+        produceWithKey(2, 1);
+
+        assertThat(figures().ready()).isPositive();
+        assertThat(figures().blocked()).isLessThan(10_000);
+        assertThat(node.sharePartitions.parkedKeys()).isZero();
+
+        node.shareSettings.level = MoldauVersion.LEVEL_13;
+        Await.until(
+                "the end of the log",
+                () -> figures().blocked() == 11_999 && figures().ready() == 1);
+        assertThat(fetch("a", 2)).containsExactly("12000-12000 x1");
+        assertThat(node.sharePartitions.parkedKeys()).isOne();
+    }
+
+    private QueueFigures figures() {
+        return node.sharePartitions.inspect("g", node.partition("t", 0)).join();
     }
 
     @Test

@@ -43,6 +43,10 @@ final class QueueCatalog {
             "Unfinished records that a work queue had read, and that were then deleted or corrupted.");
     static final MetricDefinition READ_FAILURES =
             counter("moldau_share_read_failures_total", "Failed attempts of work queues to read their next records.");
+    static final MetricDefinition PARKED = gauge(
+            "moldau_share_parked_keys",
+            "Keys whose waiting records stay in the log, in the work queues that this node leads; at most 1,000 for each"
+                    + " group and partition.");
     static final MetricDefinition STANDBY = gauge(
             "moldau_share_standby_records",
             "Delayed records whose due times this node keeps for partitions that it follows and would lead next.");
@@ -60,6 +64,7 @@ final class QueueCatalog {
             FILTERED,
             DELETED,
             READ_FAILURES,
+            PARKED,
             STANDBY,
             TAKEOVERS);
 

@@ -16,6 +16,7 @@ record QueueSource(SharePartitions partitions, int mostPartitions) implements Me
         into.add(QueueCatalog.FILTERED, counters.filtered());
         into.add(QueueCatalog.DELETED, counters.deleted());
         into.add(QueueCatalog.READ_FAILURES, counters.readFailures());
+        into.add(QueueCatalog.PARKED, partitions.parkedKeys());
         into.add(QueueCatalog.STANDBY, partitions.standbyRecords());
         into.add(QueueCatalog.TAKEOVERS, counters.takeovers());
         for (QueueFigures it : partitions.queueFigures(mostPartitions)) {
