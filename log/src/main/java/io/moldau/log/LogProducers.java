@@ -284,7 +284,9 @@ final class LogProducers {
                 ProducerSnapshot.format(
                         states,
                         new ProducerSnapshot.Owner(
-                                home.topicId(), home.topicPartition().partition(), offset)));
+                                home.topicId(), home.topicPartition().partition(), offset),
+                        environment.time().milliseconds()
+                                - environment.producerMemory().coarseNowMs()));
         var replaced = newestSnapshot;
         newestSnapshot = offset;
         bytesSinceSnapshot = 0;

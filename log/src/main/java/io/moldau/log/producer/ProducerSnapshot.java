@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.zip.CRC32C;
 
 /// The bytes of a `.snapshot` file, version 1 of Kafka's format, and behind it what that format has no room for:
@@ -17,11 +18,14 @@ import java.util.zip.CRC32C;
 ///   coordinatorEpoch i32, currentTxnFirstOffset i64
 /// "MLDU" | producers i32 | each: producerId i64, batches i8, each, oldest first, without the newest:
 ///   lastSequence i32, lastOffset i64, offsetDelta i32, timestamp i64
+/// each producer, in the first order: time of its last append i64 | "MLDT"
 /// topic id 16 bytes | partition i32 | offset i64 | "MLDO"
 /// ```
 ///
 /// Kafka keeps only the newest batch of each producer over a restart, and ignores bytes behind the last
-/// producer, so the second part stays out of its way and under the same checksum. The last one says whose states these
+/// producer, so the second part stays out of its way and under the same checksum. The third has times by the node's
+/// clock, because
+/// a client's timestamps do not say how long it has been idle. The last one says whose states these
 /// are, since nothing else would tell those of another partition.
 public final class ProducerSnapshot {
 
@@ -30,6 +34,7 @@ public final class ProducerSnapshot {
     private static final int ENTRIES_OFFSET = 6;
     private static final int ENTRY_SIZE = 8 + 2 + 4 + 8 + 4 + 8 + 4 + 8;
     private static final int EARLIER_MAGIC = 0x4D4C4455;
+    private static final int TIMES_MAGIC = 0x4D4C4454;
     private static final int OWNER_MAGIC = 0x4D4C444F;
     private static final int OWNER_SIZE = 16 + 4 + 8 + 4;
     private static final int EARLIER_BATCH_SIZE = 4 + 8 + 4 + 8;
@@ -73,7 +78,17 @@ public final class ProducerSnapshot {
         return content;
     }
 
+    /// A snapshot without the times of the appends.
     public static byte[] format(ProducerStates states, Owner owner) {
+        return format(states, owner, OptionalLong.empty());
+    }
+
+    /// @param wallAheadMs the wall clock minus the monotonic one, by which the states measure idleness
+    public static byte[] format(ProducerStates states, Owner owner, long wallAheadMs) {
+        return format(states, owner, OptionalLong.of(wallAheadMs));
+    }
+
+    private static byte[] format(ProducerStates states, Owner owner, OptionalLong wallAheadMs) {
         int earlierProducers = 0;
         int earlierBatches = 0;
         for (var entry : states.entries()) {
@@ -86,7 +101,8 @@ public final class ProducerSnapshot {
         if (earlierProducers > 0) {
             size += 8 + earlierProducers * 9 + earlierBatches * EARLIER_BATCH_SIZE;
         }
-        var buffer = ByteBuffer.allocate(size);
+        boolean hasTimes = wallAheadMs.isPresent() && !states.isEmpty();
+        var buffer = ByteBuffer.allocate(size + (hasTimes ? Long.BYTES * states.size() + 4 : 0));
         buffer.putShort(VERSION).putInt(0).putInt(states.size());
         for (var entry : states.entries()) {
             int newest = entry.batchCount() - 1;
@@ -108,6 +124,10 @@ public final class ProducerSnapshot {
                     }
                 }
             }
+        }
+        if (hasTimes) {
+            states.entries().forEach(entry -> buffer.putLong(entry.seenMs + wallAheadMs.getAsLong()));
+            buffer.putInt(TIMES_MAGIC);
         }
         buffer.putLong(owner.topicId.mostSignificantBits()).putLong(owner.topicId.leastSignificantBits());
         buffer.putInt(owner.partition).putLong(owner.offset).putInt(OWNER_MAGIC);
@@ -181,8 +201,10 @@ public final class ProducerSnapshot {
         var buffer = ByteBuffer.wrap(content).position(ENTRIES_OFFSET);
         var states = new ProducerStates();
         long nextFit = 0;
-        for (int left = buffer.getInt(); left > 0; left--) {
-            states.restore(entryOf(readEntry(buffer)));
+        int count = buffer.getInt();
+        ByteBuffer times = appendTimes(content, count);
+        for (int i = 0; i < count; i++) {
+            states.restore(entryOf(readEntry(buffer)), times.hasRemaining() ? times.getLong() : 0);
             if (states.bytes() > nextFit) {
                 nextFit = memory.fitLoading(states, nowMs);
             }
@@ -197,6 +219,15 @@ public final class ProducerSnapshot {
             }
         }
         return Optional.of(states);
+    }
+
+    /// Empty if the snapshot has none.
+    private static ByteBuffer appendTimes(byte[] content, int producers) {
+        var buffer = ByteBuffer.wrap(content);
+        int end = content.length - (owner(content).isPresent() ? OWNER_SIZE : 0) - 4;
+        int start = end - Long.BYTES * producers;
+        boolean present = start >= ENTRIES_OFFSET + 4 + ENTRY_SIZE * producers && buffer.getInt(end) == TIMES_MAGIC;
+        return present ? buffer.slice(start, end - start) : buffer.limit(0);
     }
 
     private static ProducerEntry entryOf(Entry from) {

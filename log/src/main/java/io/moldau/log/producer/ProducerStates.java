@@ -16,9 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// Pure: opens no file, asks no clock. Mutable; whoever holds the log's append lock owns it.
 public final class ProducerStates {
 
-    /// The only sign of a loaded producer's idleness is a time from its own clock, compared with this node's. Either
-    /// may
-    /// be wrong, so that many latest writers of a log count as active whatever the clocks say.
+    /// A loaded producer's idleness is known only by wall clocks, and in some snapshots only by its own. They may be
+    /// wrong, so that many latest writers of a log count as active whatever the clocks say.
     private static final int LATEST_WRITERS = 64;
 
     private final ProducerTable producers = new ProducerTable();
@@ -389,8 +388,10 @@ public final class ProducerStates {
     }
 
     /// Adds a producer as a snapshot remembered it.
-    void restore(ProducerEntry entry) {
-        entry.seenMs = Math.max(0, entry.lastTimestamp);
+    ///
+    /// @param appendedMs by this node's wall clock; 0 if it is not known
+    void restore(ProducerEntry entry, long appendedMs) {
+        entry.seenMs = Math.max(appendedMs, Math.max(0, entry.lastTimestamp));
         producers.add(entry);
         if (entry.currentTxnFirstOffset != ProducerEntry.NO_TRANSACTION) {
             ongoing.put(entry.currentTxnFirstOffset, entry.producerId);

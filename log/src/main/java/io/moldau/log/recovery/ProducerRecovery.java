@@ -98,8 +98,10 @@ public final class ProducerRecovery {
         var recovery =
                 new ProducerRecovery(log.storage(), log.directory(), Uuid.ZERO, 0, log.segments(), new TreeSet<>());
         var states = ProducerSnapshot.parse(snapshot, 0, Long.MAX_VALUE).orElseGet(ProducerStates::new);
-        recovery.new Replay(states, 0, fromOffset, Long.MAX_VALUE, 0)
-                .read(log.segments().get(index), log.sizeOf(index), Long.MAX_VALUE);
+        var replay = recovery.new Replay(states, 0, fromOffset, Long.MAX_VALUE, 0);
+        // This snapshot has no times of appends, and the segment's file may have been replaced.
+        replay.notBeforeMs = Long.MIN_VALUE;
+        replay.read(log.segments().get(index), log.sizeOf(index), Long.MAX_VALUE);
         return ProducerSnapshot.withoutOwner(states);
     }
 
@@ -115,10 +117,13 @@ public final class ProducerRecovery {
             var parsed = ProducerSnapshot.parse(content, nowMs, expirationMs, memory);
             if (parsed.isPresent() && isOwn(content, offset)) {
                 // A quiet log keeps its snapshot, whose latest writers would otherwise return at every start.
-                if (!parsed.get().isEmpty() && nowMs - storage.lastModifiedMs(path) >= expirationMs) {
+                long writtenMs = parsed.get().isEmpty() ? Long.MAX_VALUE : storage.lastModifiedMs(path);
+                if (nowMs - writtenMs >= expirationMs) {
                     parsed.get().removeExpired(nowMs, expirationMs);
                 }
-                return new Replay(parsed.get(), logStartOffset, offset, rebuiltFrom, nowMs);
+                var replay = new Replay(parsed.get(), logStartOffset, offset, rebuiltFrom, nowMs);
+                replay.notBeforeMs = writtenMs;
+                return replay;
             }
             LOG.warn("Ignoring a producer snapshot that is corrupt or not that of this log file={}", path);
             unusable.add(offset);
@@ -139,6 +144,12 @@ public final class ProducerRecovery {
 
         /// Names the first range whose batches are unknown; null if there is none.
         private @Nullable String skipped;
+
+        /// No replayed batch was appended before this time; [Long#MAX_VALUE] if it is not known.
+        private long notBeforeMs = Long.MAX_VALUE;
+
+        private @Nullable LogSegment timedSegment;
+        private long segmentModifiedMs;
 
         private long nextFit;
         private long nextOffset;
@@ -272,7 +283,7 @@ public final class ProducerRecovery {
                 if (batch.isControl() && marker == null) {
                     return;
                 }
-                var completed = states.append(batch, marker);
+                var completed = states.append(batch, marker, appendedMs(segment, batch), true);
                 if (completed != null && completed.aborted() && completed.lastOffset() >= rebuiltFrom) {
                     segment.addAborted(completed, states.lastStableOffsetAfter(completed));
                 }
@@ -283,6 +294,19 @@ public final class ProducerRecovery {
                 throw new CorruptLogException("The control batch at offset " + batch.baseOffset() + " of '"
                         + segment.path() + "' cannot be read: " + e.getMessage());
             }
+        }
+
+        /// The batch's own time if it can be that of the append, and otherwise the latest possible one: a mirror that
+        /// writes old timestamps is not idle.
+        private long appendedMs(LogSegment segment, RecordBatch batch) throws IOException {
+            if (batch.maxTimestamp() >= notBeforeMs) {
+                return batch.maxTimestamp();
+            }
+            if (!segment.equals(timedSegment)) {
+                segmentModifiedMs = segment.lastModifiedMs();
+                timedSegment = segment;
+            }
+            return Math.max(batch.maxTimestamp(), segmentModifiedMs);
         }
 
         private void skipTo(long offset) {

@@ -22,7 +22,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ProducerEvictionTest {
     private static final long MIN_IDLE_MS = 60_000;
@@ -88,6 +91,44 @@ class ProducerEvictionTest {
             assertThat(log.mayKnowProducer(1)).as("in a transaction").isTrue();
         }
         assertThat(share.used()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRestartKeepsEveryActiveProducerWithOldTimestamps(boolean crash) throws IOException {
+        long day = TimeUnit.DAYS.toMillis(1);
+        long eventMs = time.milliseconds() - 2 * day;
+        var dirs = open(64 * SMALL_HEAP);
+        backfill(log(dirs, 0), 1_000, eventMs);
+        pass(dirs, day - MIN_IDLE_MS);
+        for (int id = 1; id <= 200; id++) {
+            backfill(log(dirs, 0), id, eventMs);
+        }
+        if (crash) {
+            storage.killProcess();
+        } else {
+            dirs.close();
+        }
+        time.advanceMillis(2 * MIN_IDLE_MS);
+
+        try (var reopened = open(64 * SMALL_HEAP)) {
+            log(reopened, 0);
+            pass(reopened, TimeUnit.HOURS.toMillis(1));
+            for (int id = 1; id <= 200; id++) {
+                assertThat(backfill(log(reopened, 0), id, eventMs)).isInstanceOf(AppendOutcome.Duplicate.class);
+            }
+            assertThat(log(reopened, 0).producerCount())
+                    .as("only a snapshot shows that the first one has expired")
+                    .isEqualTo(crash ? 201 : 200);
+        }
+    }
+
+    private AppendOutcome backfill(PartitionLog log, long producerId, long eventMs) {
+        var batch = new BatchBuilder()
+                .producer(producerId, (short) 0, 0)
+                .append(eventMs, null, new byte[1])
+                .build();
+        return log.appendAsLeader(batch, 1, AppendOrigin.CLIENT, time.milliseconds());
     }
 
     @Test
