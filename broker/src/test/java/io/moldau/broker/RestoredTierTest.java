@@ -226,6 +226,7 @@ class RestoredTierTest {
                     .set(id, "remote.log.storage.system.enable", "true")
                     .set(id, "moldau.store.url", "file:" + Files.createDirectories(data.resolve("store")))
                     .set(id, "remote.log.manager.task.interval.ms", "100")
+                    .set(id, "moldau.tier.restart.delay.ms", "0")
                     .set(id, "moldau.tier.delete.delay.ms", "" + deleteDelayMs);
         }
         return nodes;

@@ -19,6 +19,7 @@ import io.moldau.testing.LiveFiles;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
 import io.moldau.wire.record.BatchBuilder;
+import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -138,13 +139,7 @@ class TieredStorageTest {
         start(1, List.of(1));
         write(3);
         await("local deletion", () -> offset(OffsetSpec.earliestLocal()) > 0);
-        cluster.stop(1);
-        Path volume = directory.resolve("node-1");
-        try (var files = LiveFiles.walk(volume)) {
-            for (Path file : files.toList()) {
-                Files.copy(file, directory.resolve("copy").resolve(volume.relativize(file)));
-            }
-        }
+        Path volume = stopAndCopyVolume();
         cluster.start();
         write(6);
         await("later uploads", () -> offset(OffsetSpec.earliestLocal()) > 60);
@@ -153,22 +148,12 @@ class TieredStorageTest {
         cluster.set(1, "log.dirs", directory.resolve("copy").toString()).start();
         admin.deleteTopics(List.of("orders")).all().get();
         await("the copy's hazard", () -> cluster.hazards(1).count(Hazard.TIER_STORE_SHARED) == 1);
-        await("its position after the deletion", () -> {
-            MetadataImage image = cluster.node(1).metadata().image();
-            // The original's position can have the same term and offset.
-            String own = "%016x-%d-%d"
-                    .formatted(
-                            image.history().lastActivationId().leastSignificantBits(),
-                            image.provenance().epoch(),
-                            image.offset());
-            try (var files = LiveFiles.walk(store())) {
-                return !image.tiers().removed().isEmpty()
-                        && files.anyMatch(file -> file.toString().endsWith(own));
-            }
-        });
+        awaitPositionAfterDeletion();
         cluster.stop(1);
 
-        cluster.set(1, "log.dirs", volume.toString()).start();
+        cluster.set(1, "log.dirs", volume.toString())
+                .set(1, "moldau.tier.restart.delay.ms", "0")
+                .start();
         assertReplay();
         await("the original's hazard", () -> cluster.hazards(1).count(Hazard.TIER_STORE_SHARED) == 1);
         admin.deleteTopics(List.of("orders")).all().get();
@@ -183,6 +168,77 @@ class TieredStorageTest {
             }
         }
         await("the purge", () -> bytesIn(store()) < 100);
+    }
+
+    @Test
+    void aCopyOfAStoppedClusterDeletesNothing() throws Exception {
+        start(1, List.of(1));
+        write(3);
+        await("local deletion", () -> offset(OffsetSpec.earliestLocal()) > 0);
+        Path volume = stopAndCopyVolume();
+
+        cluster.set(1, "log.dirs", directory.resolve("copy").toString()).start();
+        admin.deleteTopics(List.of("orders")).all().get();
+        awaitPositionAfterDeletion();
+        assertThat(cluster.hazards(1).count(Hazard.TIER_STORE_SHARED)).isZero();
+        cluster.stop(1);
+
+        cluster.set(1, "log.dirs", volume.toString()).start();
+        assertReplay();
+    }
+
+    @Test
+    void anIdleOriginalWritesAPositionThatItsCopyLacks() throws Exception {
+        start(1, List.of(1));
+        await(
+                "the tier's pointer",
+                () -> !cluster.node(1).metadata().image().tiers().topics().isEmpty());
+        MetadataImage copied = cluster.node(1).metadata().image();
+        Uuid storeId = copied.tiers().storeId();
+        String positions = "%016x%016x/position-%016x%016x-"
+                .formatted(
+                        storeId.mostSignificantBits(),
+                        storeId.leastSignificantBits(),
+                        copied.cluster().incarnation().mostSignificantBits(),
+                        copied.cluster().incarnation().leastSignificantBits());
+
+        Files.createFile(store().resolve(positions + "c".repeat(32) + "-1-" + (copied.offset() + 1)));
+
+        await("a later position of the original", () -> {
+            MetadataImage image = cluster.node(1).metadata().image();
+            return image.offset() > copied.offset() && hasPositionOf(image);
+        });
+        assertThat(cluster.hazards(1).count(Hazard.TIER_STORE_SHARED)).isOne();
+    }
+
+    private Path stopAndCopyVolume() throws IOException {
+        cluster.stop(1);
+        Path volume = directory.resolve("node-1");
+        try (var files = LiveFiles.walk(volume)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, directory.resolve("copy").resolve(volume.relativize(file)));
+            }
+        }
+        return volume;
+    }
+
+    private void awaitPositionAfterDeletion() throws Exception {
+        await("its position after the deletion", () -> {
+            MetadataImage image = cluster.node(1).metadata().image();
+            return !image.tiers().removed().isEmpty() && hasPositionOf(image);
+        });
+    }
+
+    private boolean hasPositionOf(MetadataImage image) throws IOException {
+        // Another cluster's position can have the same term and offset.
+        String own = "%016x-%d-%d"
+                .formatted(
+                        image.history().lastActivationId().leastSignificantBits(),
+                        image.provenance().epoch(),
+                        image.offset());
+        try (var files = LiveFiles.walk(store())) {
+            return files.anyMatch(file -> file.toString().endsWith(own));
+        }
     }
 
     @Test

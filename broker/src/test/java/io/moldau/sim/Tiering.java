@@ -59,6 +59,8 @@ final class Tiering {
                 URL,
                 "remote.log.manager.task.interval.ms",
                 "200",
+                "moldau.tier.restart.delay.ms",
+                "1000",
                 "moldau.tier.delete.delay.ms",
                 "1000");
     }

@@ -90,6 +90,7 @@ public final class StoreKeys {
     static final List<KnownKey> ALL = List.of(
             KnownKey.used(URL),
             KnownKey.used(TieredStorageKeys.DELETE_DELAY_MS),
+            KnownKey.used(TieredStorageKeys.RESTART_DELAY_MS),
             KnownKey.used(ENDPOINT),
             KnownKey.used(REGION),
             KnownKey.used(PATH_STYLE),

@@ -48,6 +48,13 @@ public final class TieredStorageKeys {
             .describedAs(
                     "How long objects stay in the store after their records have expired, for readers with older metadata. Also the time between two sweeps for orphans.");
 
+    public static final ConfigKey<Integer> RESTART_DELAY_MS = ConfigKey.of(
+                    "moldau.tier.restart.delay.ms", ConfigType.intAtLeast(0))
+            .defaultTo(86_400_000)
+            .importance(LOW)
+            .describedAs(
+                    "How long nothing is deleted from the store after all brokers have restarted, because the cluster could be a copy of one that is still needed.");
+
     /// Every key of this area, in the order of the documentation.
     static final List<KnownKey> ALL = List.of(
             KnownKey.used(LOG_LOCAL_RETENTION_BYTES).clusterWide(),

@@ -55,9 +55,12 @@ public final class PositionWriter implements MetadataPublisher, AutoCloseable {
 
     @Override
     public void onMetadataUpdate(MetadataDelta delta, MetadataImage newImage, LoaderManifest manifest) {
-        // An idle quorum writes no-ops, which are not worth an fsync.
+        // An idle quorum writes no-ops, which are not worth an fsync. A tier record can be there only to move the
+        // position.
         boolean changed = manifest instanceof LoaderManifest.LogDelta
-                && !(delta.topicsDelta().isEmpty() && delta.base().sameContents(newImage));
+                && (delta.tiersChanged()
+                        || !delta.topicsDelta().isEmpty()
+                        || !delta.base().sameContents(newImage));
         if (changed && seen.advance(MetadataPosition.of(newImage))) {
             schedule();
         }

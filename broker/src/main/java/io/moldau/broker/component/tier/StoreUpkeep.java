@@ -30,6 +30,9 @@ final class StoreUpkeep {
     private @Nullable Uuid proposedStoreId;
     private long checkedNanos;
 
+    /// The metadata change that shows this cluster to the one that shares its store.
+    private @Nullable CompletableFuture<?> divergence;
+
     StoreUpkeep(NodeContext node, TierStore tiers, TierOwnership ownership) {
         this.node = node;
         this.tiers = tiers;
@@ -72,6 +75,9 @@ final class StoreUpkeep {
     synchronized boolean run() throws StoreException {
         MetadataImage image = node.image();
         Uuid storeId = image.tiers().storeId();
+        if (storeId.equals(proposedStoreId)) {
+            ownership.delay().end();
+        }
         checkOwnership();
         if (proposedStoreId != null && !proposedStoreId.equals(storeId)) {
             tiers.objects().delete(List.of(TierNames.marker(proposedStoreId)));
@@ -95,6 +101,18 @@ final class StoreUpkeep {
             } finally {
                 checkedNanos = node.time().nanoseconds();
             }
+            divergeFromCopy();
+        }
+    }
+
+    /// A copy contains every position of an original whose metadata has not changed since. So one record is written
+    /// that changes nothing else, and which every release can apply: the end of a purge of no topic.
+    private void divergeFromCopy() {
+        if (!ownership.isShared()) {
+            divergence = null;
+        } else if (divergence == null || divergence.isCompletedExceptionally()) {
+            divergence = tiers.commit(CommitTierRequest.newBuilder().setPurgedTopic(MetadataRecords.id(Uuid.ZERO)));
+            logFailure(divergence);
         }
     }
 

@@ -14,6 +14,7 @@ import io.moldau.log.RemovalGate;
 import io.moldau.log.dir.LogDirState;
 import io.moldau.log.dir.LogDirs;
 import io.moldau.log.store.ObjectStore;
+import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.MetadataPosition;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +59,12 @@ public final class TierComponent implements Component {
                 node.platform().buffers(),
                 node.tasks().pool("tier-read", node.config().get(TieredStorageKeys.READER_THREADS)),
                 node.time()));
-        var ownership = new TierOwnership(store.get(), node::image, seen, node.hazards(), node.time());
+        var delay = new RestartDelay(node.config().get(TieredStorageKeys.RESTART_DELAY_MS), node.time());
+        Predicate<MetadataImage> isOfThisRun =
+                image -> image.cluster().broker(node.nodeId()) instanceof BrokerRegistration own
+                        && own.epoch() == brokerEpoch.getAsLong();
+        var ownership =
+                new TierOwnership(store.get(), node::image, seen, isOfThisRun, delay, node.hazards(), node.time());
         this.shared = new TierTask.Shared(
                 tiers,
                 ownership,
@@ -134,6 +141,8 @@ public final class TierComponent implements Component {
         }
         metrics.add("moldau_tier_bytes", (double) bytes);
         metrics.add("moldau_tier_upload_lag_records", (double) lag);
+        metrics.add(
+                "moldau_tier_restart_delay_seconds", shared.ownership().delay().remainingNanos() / 1e9);
         metrics.add("moldau_tier_uploaded_bytes_total", tiers.uploadedBytes.doubleValue());
         metrics.add("moldau_tier_downloaded_bytes_total", tiers.downloadedBytes.doubleValue());
         metrics.add("moldau_tier_task_errors_total", tiers.taskErrors.doubleValue());

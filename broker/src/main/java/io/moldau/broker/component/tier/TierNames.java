@@ -33,6 +33,11 @@ public final class TierNames {
                 + position.term() + "-" + position.offset();
     }
 
+    /// Among the positions, so that one listing finds both. Earlier releases ignore it.
+    static String owners(Uuid storeId) {
+        return positions(storeId) + "owner-";
+    }
+
     /// Null if the key is not one that [#position] makes.
     static @Nullable MetadataPosition positionOf(String key) {
         Matcher parts = POSITION.matcher(key);

@@ -14,11 +14,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAccumulator;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// Keeps a copy of the cluster from deleting the original's objects. Metadata can be copied, so it alone does not
 /// authorize a deletion. Brokers write their metadata position to the store, as the name of an empty object, and delete
-/// only while their metadata contains all of those. Thread-safe.
+/// only while their metadata contains all of those, and the [RestartDelay] has ended. Thread-safe.
 final class TierOwnership {
     /// Another broker of this cluster can be a term ahead, but not for so long while the controllers are reachable.
     private static final long LAG_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -42,6 +43,8 @@ final class TierOwnership {
     private final ObjectStore objects;
     private final Supplier<MetadataImage> image;
     private final Supplier<MetadataPosition> seen;
+    private final Predicate<MetadataImage> isOfThisRun;
+    private final RestartDelay delay;
     private final Hazards hazards;
     private final Time time;
 
@@ -54,15 +57,20 @@ final class TierOwnership {
     private boolean checked;
 
     /// @param seen the last batch that this node has acted on. An image's own position need not be a batch
+    /// @param isOfThisRun whether an image has this process's registration. An earlier one may be the original's
     TierOwnership(
             ObjectStore objects,
             Supplier<MetadataImage> image,
             Supplier<MetadataPosition> seen,
+            Predicate<MetadataImage> isOfThisRun,
+            RestartDelay delay,
             Hazards hazards,
             Time time) {
         this.objects = objects;
         this.image = image;
         this.seen = seen;
+        this.isOfThisRun = isOfThisRun;
+        this.delay = delay;
         this.hazards = hazards;
         this.time = time;
     }
@@ -75,9 +83,14 @@ final class TierOwnership {
                 : Relation.FOREIGN;
     }
 
+    RestartDelay delay() {
+        return delay;
+    }
+
     synchronized boolean mayDelete() {
         MetadataImage now = image.get();
         return checked
+                && delay.remainingNanos() == 0
                 && !now.isRecoveryUnfinished()
                 && unknown.values().stream().allMatch(it -> relation(it.position(), now) == Relation.CONTAINS);
     }
@@ -89,17 +102,21 @@ final class TierOwnership {
                 && own.activationId().equals(announced.activationId())
                 && time.nanoseconds() - announcedNanos < UNDELETABLE_INTERVAL_NANOS;
         if (!own.isNone() && !own.equals(announced) && !waits) {
-            String key = TierNames.position(image.get().tiers().storeId(), own);
-            try {
-                objects.put(key, new byte[0]);
-            } catch (StoreException e) {
-                // Other brokers write the same key, and a store may refuse to replace an object.
-                if (objects.list(key, "", 1).stream().noneMatch(it -> it.key().equals(key))) {
-                    throw e;
-                }
-            }
+            putEmpty(TierNames.position(image.get().tiers().storeId(), own));
             announced = own;
             announcedNanos = time.nanoseconds();
+            delay.begin();
+        }
+    }
+
+    private void putEmpty(String key) throws StoreException {
+        try {
+            objects.put(key, new byte[0]);
+        } catch (StoreException e) {
+            // Other brokers write the same key, and a store may refuse to replace an object.
+            if (objects.list(key, "", 1).stream().noneMatch(it -> it.key().equals(key))) {
+                throw e;
+            }
         }
     }
 
@@ -111,7 +128,12 @@ final class TierOwnership {
         var found = new TreeMap<String, Unknown>();
         List<String> superseded = new ArrayList<>();
         var newest = new LongAccumulator(Math::max, -1);
+        List<String> owners = new ArrayList<>();
+        String ownerPrefix = TierNames.owners(image.get().tiers().storeId());
         objects.forEach(TierNames.positions(image.get().tiers().storeId()), entry -> {
+            if (entry.key().startsWith(ownerPrefix) && owners.size() < ObjectStore.MAX_KEYS) {
+                owners.add(entry.key());
+            }
             if (!(TierNames.positionOf(entry.key()) instanceof MetadataPosition position)) {
                 return;
             }
@@ -128,12 +150,13 @@ final class TierOwnership {
         });
         unknown = found;
         checked = true;
-        report(now);
+        report();
         if (newest.get() < announced.offset()) {
             // A copy has superseded it, or an operator has followed the hazard.
             announced = MetadataPosition.NONE;
         }
         announce();
+        superseded.addAll(shareOwnership(owners));
         // Never the last one, which a later copy has to find.
         superseded.remove(TierNames.position(image.get().tiers().storeId(), announced));
         if (!superseded.isEmpty()) {
@@ -143,8 +166,37 @@ final class TierOwnership {
         deletionFailed = false;
     }
 
-    private void report(long nowNanos) {
-        if (unknown.values().stream().noneMatch(it -> it.isForeign(image.get(), nowNanos))) {
+    /// A broker that may delete names the controller's activation in the store. No copy has that activation, since its
+    /// quorum elects a leader of its own, so brokers that do need no delay.
+    ///
+    /// @return the keys of earlier activations, if they can be deleted
+    private List<String> shareOwnership(List<String> owners) throws StoreException {
+        MetadataImage now = image.get();
+        if (!isOfThisRun.test(now)) {
+            return List.of();
+        }
+        String own = TierNames.owners(now.tiers().storeId())
+                + TierNames.hex(now.history().lastActivationId());
+        if (owners.contains(own)) {
+            delay.end();
+        }
+        if (!mayDelete()) {
+            return List.of();
+        }
+        if (!owners.remove(own)) {
+            putEmpty(own);
+        }
+        return owners;
+    }
+
+    /// Whether the last check has found a position of another cluster.
+    synchronized boolean isShared() {
+        long now = time.nanoseconds();
+        return unknown.values().stream().anyMatch(it -> it.isForeign(image.get(), now));
+    }
+
+    private void report() {
+        if (!isShared()) {
             hazards.clear(Hazard.TIER_STORE_SHARED, "");
             return;
         }

@@ -21,6 +21,8 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class TierOwnershipTest {
+    private static final long DAY_MS = 86_400_000;
+
     private final MockTime time = new MockTime();
     private final SimulatedStore store =
             new SimulatedStore("file:/tier", new SplittableRandom(1), time::milliseconds, Runnable::run);
@@ -29,8 +31,18 @@ class TierOwnershipTest {
     private final class Broker {
         final Hazards hazards = new Hazards();
         MetadataImage image = shared;
-        final TierOwnership ownership =
-                new TierOwnership(store, () -> image, () -> MetadataPosition.of(image), hazards, time);
+        boolean registered = true;
+        final TierOwnership ownership;
+
+        Broker() {
+            this(0);
+        }
+
+        Broker(long restartDelayMs) {
+            var delay = new RestartDelay(restartDelayMs, time);
+            ownership = new TierOwnership(
+                    store, () -> image, () -> MetadataPosition.of(image), _ -> registered, delay, hazards, time);
+        }
 
         Broker advance() {
             image = TestImages.apply(image, List.of(MetadataRecords.noOp()));
@@ -47,6 +59,53 @@ class TierOwnershipTest {
         return TestImages.apply(image, List.of(MetadataHistory.activation(new Uuid(5, id), image.offset())));
     }
 
+    private List<String> positions() {
+        return store.keys().stream()
+                .filter(key -> TierNames.positionOf(key) != null)
+                .toList();
+    }
+
+    @Test
+    void aCopyOfAStoppedClusterDeletesOnlyAfterTheDelay() throws StoreException {
+        new Broker().ownership.check();
+        Broker copy = new Broker(DAY_MS);
+        copy.image = activated(shared, 2);
+        time.advanceMillis(DAY_MS);
+
+        assertThat(copy.mayDeleteAfterCheck())
+                .as("the delay begins with its first position")
+                .isFalse();
+        time.advanceMillis(DAY_MS - 1);
+        assertThat(copy.mayDeleteAfterCheck()).isFalse();
+        time.advanceMillis(1);
+        assertThat(copy.mayDeleteAfterCheck()).isTrue();
+        assertThat(copy.hazards.all()).isEmpty();
+    }
+
+    @Test
+    void theActivationThatACopyReplaysEndsNoDelay() throws StoreException {
+        new Broker().ownership.check();
+        Broker copy = new Broker(DAY_MS);
+        copy.registered = false;
+
+        assertThat(copy.mayDeleteAfterCheck()).isFalse();
+    }
+
+    @Test
+    void aRollingRestartDelaysNoDeletion() throws StoreException {
+        Broker running = new Broker();
+        running.ownership.check();
+        Broker restarted = new Broker(DAY_MS);
+        restarted.image = activated(shared, 2);
+        assertThat(restarted.mayDeleteAfterCheck()).isFalse();
+
+        running.image = restarted.image;
+        running.ownership.check();
+
+        assertThat(restarted.mayDeleteAfterCheck()).isTrue();
+        assertThat(store.keys()).as("one position and one owner").hasSize(2);
+    }
+
     @Test
     void brokersOfOneClusterLeaveOnePosition() throws StoreException {
         Broker first = new Broker();
@@ -59,7 +118,7 @@ class TierOwnershipTest {
         assertThat(second.advance().ownership.mayDelete()).isTrue();
 
         second.ownership.check();
-        assertThat(store.keys())
+        assertThat(positions())
                 .singleElement()
                 .extracting(TierNames::positionOf)
                 .isEqualTo(MetadataPosition.of(first.image));
@@ -76,7 +135,7 @@ class TierOwnershipTest {
         assertThat(original.mayDeleteAfterCheck()).isFalse();
 
         assertThat(List.of(copy, original)).allMatch(it -> it.hazards.count(Hazard.TIER_STORE_SHARED) == 1);
-        assertThat(store.keys()).hasSize(2);
+        assertThat(positions()).hasSize(2);
     }
 
     @Test
@@ -106,12 +165,12 @@ class TierOwnershipTest {
     void aPositionThatTheRemedyDeletedIsWrittenAgain() throws StoreException {
         Broker original = new Broker();
         original.ownership.check();
-        List<String> own = store.keys();
+        List<String> own = positions();
 
         store.delete(own);
 
         assertThat(original.mayDeleteAfterCheck()).isTrue();
-        assertThat(store.keys()).hasSize(1).isEqualTo(own);
+        assertThat(positions()).hasSize(1).isEqualTo(own);
     }
 
     @Test
@@ -137,13 +196,13 @@ class TierOwnershipTest {
             assertThatThrownBy(broker.ownership::check).isInstanceOf(StoreException.class);
             time.advanceMillis(60_000);
         }
-        assertThat(store.keys()).hasSize(3);
+        assertThat(positions()).hasSize(3);
 
         store.setRefusesDeletions(false);
         broker.ownership.check();
-        assertThat(store.keys()).hasSize(1);
+        assertThat(positions()).hasSize(1);
         broker.ownership.check();
-        assertThat(store.keys()).map(TierNames::positionOf).containsExactly(MetadataPosition.of(broker.image));
+        assertThat(positions()).map(TierNames::positionOf).containsExactly(MetadataPosition.of(broker.image));
     }
 
     @Test

@@ -12,6 +12,9 @@ final class TierCatalog {
     static final MetricDefinition UPLOAD_LAG = gauge(
             "moldau_tier_upload_lag_records",
             "Records in closed segments that are not in tiered storage yet, of the partitions this node leads.");
+    static final MetricDefinition RESTART_DELAY = gauge(
+            "moldau_tier_restart_delay_seconds",
+            "Time until this node may delete from tiered storage after a restart of all brokers. It counts down only on a node with a tiered replica.");
     static final MetricDefinition UPLOADED =
             counter("moldau_tier_uploaded_bytes_total", "Bytes of records uploaded to tiered storage.");
     static final MetricDefinition DOWNLOADED =
@@ -22,7 +25,7 @@ final class TierCatalog {
             counter("moldau_tier_read_errors_total", "Failed reads from tiered storage.");
 
     static final Area TIER_AREA =
-            Area.of("Tiered storage", BYTES, UPLOAD_LAG, UPLOADED, DOWNLOADED, TASK_ERRORS, READ_ERRORS);
+            Area.of("Tiered storage", BYTES, UPLOAD_LAG, RESTART_DELAY, UPLOADED, DOWNLOADED, TASK_ERRORS, READ_ERRORS);
 
     private TierCatalog() {}
 }

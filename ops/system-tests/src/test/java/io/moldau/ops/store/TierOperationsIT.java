@@ -82,6 +82,7 @@ class TierOperationsIT {
                 "remote.log.storage.system.enable=true",
                 "remote.log.manager.task.interval.ms=20",
                 "moldau.tier.delete.delay.ms=500",
+                "moldau.tier.restart.delay.ms=500",
                 "log.retention.check.interval.ms=1000",
                 "log.initial.task.delay.ms=0",
                 "log.cleaner.backoff.ms=200",

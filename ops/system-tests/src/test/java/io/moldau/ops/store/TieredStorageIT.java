@@ -120,6 +120,7 @@ class TieredStorageIT {
                 .with("remote.log.storage.system.enable", "true")
                 .with("remote.log.manager.task.interval.ms", "200")
                 .with("moldau.tier.delete.delay.ms", "5000")
+                .with("moldau.tier.restart.delay.ms", "5000")
                 .with("log.retention.check.interval.ms", "500")
                 .with("log.initial.task.delay.ms", "0")
                 .with("transaction.state.log.num.partitions", "2");
@@ -274,7 +275,8 @@ class TieredStorageIT {
         assertThat(byPrefix.pollFirstEntry().getValue())
                 .satisfiesExactly(
                         name -> assertThat(name).isEqualTo("marker"),
-                        name -> assertThat(name).startsWith("position-"));
+                        name -> assertThat(name).matches("position-\\p{XDigit}.*"),
+                        name -> assertThat(name).startsWith("position-owner-"));
         assertThat(byPrefix).hasSize(PARTITIONS);
         for (var partition : byPrefix.entrySet()) {
             var manifests = partition.getValue().stream()
