@@ -3,12 +3,18 @@ package io.moldau.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.common.TopicPartition;
+import io.moldau.common.Uuid;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.storage.LogFile;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.NioLogStorage;
+import io.moldau.metadata.controller.OperatorCalls;
+import io.moldau.metadata.controller.op.TrashCalls;
+import io.moldau.metadata.message.OperateRequest;
+import io.moldau.metadata.message.UndeleteTopicRequest;
 import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.testing.Await;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
@@ -27,6 +33,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -52,6 +59,8 @@ class StalledDiskTest {
     private final Set<String> waitingThreads = ConcurrentHashMap.newKeySet();
     private volatile CountDownLatch gate = new CountDownLatch(0);
     private volatile String hangingCall = "write";
+    private final AtomicLong scrubReads = new AtomicLong();
+    private long scrubIntervalMs = TimeUnit.DAYS.toMillis(7);
 
     @TempDir
     private Path data;
@@ -141,6 +150,111 @@ class StalledDiskTest {
         }
     }
 
+    @Test
+    void theOtherDirectoryIsScrubbedWhileAScrubHangs() throws Exception {
+        scrubIntervalMs = 1_000;
+        try (var cluster = start();
+                var producer = producer(cluster)) {
+            hangingCall = "read";
+            send(producer, "deleted", 0).get();
+            send(producer, "deleted", 1).get();
+            log(cluster, "deleted").roll();
+            Objects.requireNonNull(cluster.node(2).logDirs().get(new TopicPartition("deleted", 1)))
+                    .roll();
+            gate = new CountDownLatch(1);
+            try {
+                Await.until("a scrub that hangs", () -> waitingThreads.stream().anyMatch(it -> it.contains("scrub")));
+                long before = scrubReads.get();
+                Await.until("the other scrub", () -> scrubReads.get() > before);
+            } finally {
+                gate.countDown();
+            }
+        }
+    }
+
+    @Test
+    void aBrokerWhoseMetadataWaitsForTheDiskGivesUpTheLeadersThatCanMove() throws Exception {
+        try (var cluster = start();
+                var unreplicated = new KafkaProducer<>(
+                        Map.<String, Object>of("bootstrap.servers", cluster.address(2, "PLAINTEXT"), "acks", "1"),
+                        new StringSerializer(),
+                        new StringSerializer())) {
+            send(unreplicated, "led", 1).get();
+            Uuid topicId = moveToTrash(cluster, unreplicated);
+            hangingCall = "rename";
+            gate = new CountDownLatch(1);
+            try {
+                undelete(cluster, topicId);
+                Await.until("the new leader", () -> partition(cluster, "led", 1).leader() == 1);
+
+                long offset =
+                        send(unreplicated, "led", 1).get(1, TimeUnit.MINUTES).offset();
+
+                var onNewLeader = cluster.node(1).logDirs().get(new TopicPartition("led", 1));
+                assertThat(Objects.requireNonNull(onNewLeader).logEndOffset()).isEqualTo(offset + 1);
+                send(unreplicated, "alone", 1).get(1, TimeUnit.MINUTES);
+                assertThat(waitingThreads).singleElement().asString().contains("loader");
+            } finally {
+                gate.countDown();
+            }
+            assertThat(send(unreplicated, "deleted", 0).get(1, TimeUnit.MINUTES).offset())
+                    .isOne();
+            Await.until("the ISR", () -> partition(cluster, "led", 1).isr().size() == 2);
+        }
+    }
+
+    @Test
+    void anUndeleteInAStalledDirectoryHoldsUpOnlyItsPartition() throws Exception {
+        try (var cluster = start();
+                var producer = producer(cluster);
+                var toAlone = producer(cluster)) {
+            Uuid topicId = moveToTrash(cluster, producer);
+            gate = new CountDownLatch(1);
+            try {
+                var _ = send(toAlone, "alone", 0);
+                Await.until(
+                        "the stall", () -> !cluster.node(2).logDirs().stalled().isEmpty());
+                hangingCall = "rename";
+
+                undelete(cluster, topicId);
+
+                assertThat(send(producer, "deleted", 1).get(1, TimeUnit.MINUTES).offset())
+                        .isOne();
+                assertThat(waitingThreads).noneMatch(it -> it.contains("loader"));
+            } finally {
+                gate.countDown();
+            }
+            assertThat(send(producer, "deleted", 0).get(1, TimeUnit.MINUTES).offset())
+                    .isOne();
+        }
+    }
+
+    private static Uuid moveToTrash(TestCluster cluster, KafkaProducer<String, String> producer) throws Exception {
+        send(producer, "deleted", 0).get();
+        send(producer, "deleted", 1).get();
+        Uuid topicId = log(cluster, "deleted").topicId();
+        try (var admin = Admin.create(Map.of("bootstrap.servers", cluster.address(1, "PLAINTEXT")))) {
+            admin.deleteTopics(List.of("deleted")).all().get();
+        }
+        Await.until("the trash", () -> cluster.node(2).logDirs().trash().logs().size() == 2);
+        return topicId;
+    }
+
+    private static void undelete(TestCluster cluster, Uuid topicId) throws Exception {
+        var undelete = UndeleteTopicRequest.newBuilder()
+                .setTopicId(MetadataRecords.id(topicId))
+                .setName("deleted");
+        var request = OperateRequest.newBuilder()
+                .setCall(TrashCalls.UNDELETE.key())
+                .setBody(undelete.build().toByteString())
+                .setPrincipal("User:test");
+        cluster.node(1)
+                .view()
+                .controller()
+                .call(OperatorCalls.OPERATE, request.build())
+                .get();
+    }
+
     /// The removal of partition 0 has to wait, and must hold up neither that of partition 1 nor the metadata.
     private static void assertThatTopicsCanBeReplaced(TestCluster cluster) throws Exception {
         try (var admin = Admin.create(Map.of("bootstrap.servers", cluster.address(1, "PLAINTEXT")))) {
@@ -194,6 +308,7 @@ class StalledDiskTest {
                 .set(2, "log.dirs", directories.getFirst() + "," + directories.getLast())
                 .set(2, "log.retention.check.interval.ms", "500")
                 .set(2, "log.cleaner.backoff.ms", "100")
+                .set(2, "moldau.scrub.interval.ms", Long.toString(scrubIntervalMs))
                 .storage(2, hanging(LogStorage.class, new NioLogStorage()));
         for (int id = 1; id <= 2; id++) {
             cluster.set(id, "remote.log.storage.system.enable", "true")
@@ -222,12 +337,16 @@ class StalledDiskTest {
             if (method.getName().equals("replace")) {
                 return InvocationHandler.invokeDefault(proxy, method, arguments);
             }
-            if (real instanceof LogFile file
-                    && method.getName().equals(hangingCall)
-                    && file.path().startsWith(data.resolve("sick"))
+            if (method.getName().equals(hangingCall)
+                    && (real instanceof LogFile file ? file.path() : arguments[0]) instanceof Path path
+                    && path.startsWith(data.resolve("sick"))
                     && gate.getCount() > 0) {
                 waitingThreads.add(Thread.currentThread().getName());
                 gate.await();
+            }
+            if (method.getName().equals("read")
+                    && Thread.currentThread().getName().contains("scrub")) {
+                scrubReads.incrementAndGet();
             }
             try {
                 Object result = method.invoke(real, arguments);

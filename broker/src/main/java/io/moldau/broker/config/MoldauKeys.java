@@ -226,8 +226,9 @@ public final class MoldauKeys {
                     "moldau.scrub.max.bytes.per.second", ConfigType.longAtLeast(0))
             .defaultTo(20_971_520L)
             .importance(LOW)
-            .describedAs("Rate at which logs are scrubbed in the background for corrupt segments, which are"
-                    + " then repaired from an in-sync replica; 0 repairs only what fetches find.");
+            .describedAs(
+                    "Rate at which logs are scrubbed in the background for corrupt segments, which are"
+                            + " then repaired from an in-sync replica. Each log directory gets an equal part; 0 repairs only what fetches find.");
 
     public static final ConfigKey<Long> SCRUB_INTERVAL_MS = ConfigKey.of(
                     "moldau.scrub.interval.ms", ConfigType.longAtLeast(1_000))

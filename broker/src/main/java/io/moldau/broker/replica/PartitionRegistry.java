@@ -1,5 +1,6 @@
 package io.moldau.broker.replica;
 
+import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.TopicNames;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
@@ -56,6 +57,7 @@ public final class PartitionRegistry implements AutoCloseable {
     private final ProduceLatency produceLatency;
     private final OpenRetries openRetries;
     private volatile LogRemovals removals;
+    private volatile boolean metadataPaused;
     private volatile Consumer<TopicIdPartition> onTrashed = _ -> {};
     private final Map<TopicPartition, HostedPartition> hosted = new ConcurrentHashMap<>();
 
@@ -171,6 +173,11 @@ public final class PartitionRegistry implements AutoCloseable {
         }
     }
 
+    /// While it is set, leaders that another replica can replace reject requests: they would not learn of it.
+    public void setMetadataPaused(boolean paused) {
+        metadataPaused = paused;
+    }
+
     /// To be called before any metadata is published.
     public void readTierFrom(RemoteLog remote) {
         services.remote().set(remote);
@@ -236,6 +243,11 @@ public final class PartitionRegistry implements AutoCloseable {
             case HostedPartition.Online(Partition it)
             when it.mailbox.isBlocked() ->
                 throw new ApiException(Errors.KAFKA_STORAGE_ERROR, LeaderAppends.blocked(partition));
+            case HostedPartition.Online(Partition it)
+            when metadataPaused
+                    && it.leaderState() instanceof LeaderState state
+                    && state.isr().size() > 1 ->
+                throw new ApiException(Errors.NOT_LEADER_OR_FOLLOWER, MetadataCache.PAUSED);
             case HostedPartition.Online(Partition it) -> it;
             case HostedPartition.Offline(String reason) ->
                 throw new ApiException(
@@ -344,11 +356,12 @@ public final class PartitionRegistry implements AutoCloseable {
         if (now instanceof HostedPartition.Offline) {
             return null;
         }
-        if (removals.isBlocked(id.topicPartition())) {
+        if (removals.isBlocked(id.topicPartition()) || isInStalledTrash(id)) {
             openRetries.failed(id.topicPartition());
             hosted.put(
                     id.topicPartition(),
-                    new HostedPartition.Offline("an earlier log of that name is on a disk that does not respond"));
+                    new HostedPartition.Offline(
+                            "its log, or an earlier one of that name, is on a disk that does not respond"));
             return null;
         }
         removals.finish(id.topicPartition());
@@ -383,6 +396,14 @@ public final class PartitionRegistry implements AutoCloseable {
             hosted.put(id.topicPartition(), new HostedPartition.Offline(String.valueOf(e.getMessage())));
             return null;
         }
+    }
+
+    private boolean isInStalledTrash(TopicIdPartition id) {
+        TopicPartition name = TrashNames.of(id.topicId(), id.partition());
+        return !logs.stalled().isEmpty()
+                && (removals.isBlocked(trashing.getOrDefault(name, name))
+                        || (logs.trash().get(id.topicId(), id.partition()) instanceof PartitionLog log
+                                && logs.stalled().contains(log.logDir())));
     }
 
     /// A corrupt log is not read again while the process runs, so a retry cannot succeed. An unreadable one is.

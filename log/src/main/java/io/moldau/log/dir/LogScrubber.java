@@ -25,6 +25,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,7 +33,7 @@ import org.slf4j.LoggerFactory;
 
 /// Reads all logs of a node again and again to find damage while there are other copies, and mends what is found, here
 /// or by a reader, from those. Makes no thread: who calls [#mendNext] and [#scrubNext] does the work. One caller at a
-/// time.
+/// time, and one scrubber for each log.
 public final class LogScrubber {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogScrubber.class);
@@ -52,15 +53,34 @@ public final class LogScrubber {
     private final Deque<TopicPartition> left = new ArrayDeque<>();
     private final Map<TopicPartition, Retry> retries = new HashMap<>();
     private final Map<Segment, Long> unreadableSince = new HashMap<>();
-    private final Set<TopicPartition> suspects = ConcurrentHashMap.newKeySet();
+    private final Set<TopicPartition> suspects;
+    private final Predicate<PartitionLog> scope;
     private long passBeganMs;
     private boolean begun;
 
     LogScrubber(LogDirs dirs, Time time, LogMetrics metrics, RandomGenerator random) {
+        this(dirs, time, metrics, random, ConcurrentHashMap.newKeySet(), _ -> true);
+    }
+
+    private LogScrubber(
+            LogDirs dirs,
+            Time time,
+            LogMetrics metrics,
+            RandomGenerator random,
+            Set<TopicPartition> suspects,
+            Predicate<PartitionLog> scope) {
+        this.suspects = suspects;
+        this.scope = scope;
         this.dirs = dirs;
         this.time = time;
         this.metrics = metrics;
         this.random = random;
+    }
+
+    /// A scrubber for the logs of one directory, to be used instead of this one, so that no other disk can hold it up.
+    public LogScrubber of(Path directory) {
+        return new LogScrubber(
+                dirs, time, metrics, random, suspects, log -> log.logDir().equals(directory));
     }
 
     // ---- mending
@@ -72,6 +92,9 @@ public final class LogScrubber {
         tell();
         long nowMs = time.milliseconds();
         for (var log : dirs.watchedLogs()) {
+            if (!scope.test(log)) {
+                continue;
+            }
             var partition = log.topicPartition();
             var retry = retries.get(partition);
             boolean due = retry == null || nowMs >= retry.atMs();
@@ -274,15 +297,15 @@ public final class LogScrubber {
 
     private @Nullable PartitionLog next(long intervalMs) {
         for (var suspect : suspects) {
-            suspects.remove(suspect);
-            if (dirs.get(suspect) instanceof PartitionLog log) {
+            var log = dirs.get(suspect);
+            if ((log == null || scope.test(log)) && suspects.remove(suspect) && log != null) {
                 return log;
             }
         }
         long nowMs = time.milliseconds();
         if (left.isEmpty() && (!begun || nowMs - passBeganMs >= intervalMs)) {
             var all = new ArrayList<TopicPartition>();
-            dirs.logs().forEach(log -> all.add(log.topicPartition()));
+            dirs.logs().stream().filter(scope).forEach(log -> all.add(log.topicPartition()));
             all.sort(Comparator.comparing(TopicPartition::toString));
             // Else a node that is restarted often would only ever come to the first ones.
             Collections.rotate(all, all.isEmpty() ? 0 : random.nextInt(all.size()));
@@ -293,7 +316,7 @@ public final class LogScrubber {
         var partition = left.poll();
         while (partition != null) {
             var log = dirs.get(partition);
-            if (log != null) {
+            if (log != null && scope.test(log)) {
                 return log;
             }
             partition = left.poll();

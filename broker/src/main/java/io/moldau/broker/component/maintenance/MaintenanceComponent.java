@@ -12,8 +12,10 @@ import io.moldau.broker.scrub.ReplicaRecords;
 import io.moldau.broker.scrub.ScrubTask;
 import io.moldau.broker.settings.CleanerSettings;
 import io.moldau.log.clean.CleanerConfig;
+import io.moldau.log.dir.LogDirState;
 import io.moldau.log.dir.LogDirs;
 import io.moldau.log.dir.LogMaintenance;
+import java.nio.file.Path;
 import java.util.function.LongConsumer;
 
 /// The upkeep of a broker's logs: flushes, checkpoints, retention, compaction and scrub.
@@ -47,7 +49,12 @@ public record MaintenanceComponent(NodeContext node, LogDirs logs, QueueHolds ho
                 cleaners.adjust();
             }
         });
-        node.closings().add("log scrub", node.tasks().start("log-scrub", "scrubbing of the logs", scrub()));
+        int index = 0;
+        for (LogDirState directory : logs.directories()) {
+            String name = index++ == 0 ? "log-scrub" : "log-scrub-" + index;
+            node.closings()
+                    .add("log scrub", node.tasks().start(name, "scrubbing of the logs", scrub(directory.path())));
+        }
     }
 
     /// A disk that hangs must not stop the retention of the others, which would fill them.
@@ -87,15 +94,18 @@ public record MaintenanceComponent(NodeContext node, LogDirs logs, QueueHolds ho
                 new CleanerConfig(memory.mapBytes() / 4, memory.mapLoadFactor(), memory.ioBytes()));
     }
 
-    private ScrubTask scrub() {
+    private ScrubTask scrub(Path directory) {
         NodeConfig config = node.config();
         int timeoutMs = config.get(NetworkKeys.REQUEST_TIMEOUT_MS);
         return new ScrubTask(
-                logs.scrubber(),
+                logs.scrubber().of(directory),
                 new ReplicaRecords(
                         node.nodeId(), node.partitionClient("damage-repair", timeoutMs), node::image, timeoutMs),
                 new ScrubTask.Settings(
-                        config.get(MoldauKeys.SCRUB_BYTES_PER_SECOND), config.get(MoldauKeys.SCRUB_INTERVAL_MS)),
+                        Math.ceilDiv(
+                                config.get(MoldauKeys.SCRUB_BYTES_PER_SECOND),
+                                logs.directories().size()),
+                        config.get(MoldauKeys.SCRUB_INTERVAL_MS)),
                 node.time());
     }
 }

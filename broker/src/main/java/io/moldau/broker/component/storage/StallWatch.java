@@ -1,10 +1,12 @@
 package io.moldau.broker.component.storage;
 
+import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.common.hazard.Hazards;
 import io.moldau.common.time.Time;
 import io.moldau.common.time.Timer;
 import io.moldau.log.storage.WatchedStorage;
+import io.moldau.metadata.image.MetadataImage;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -27,21 +29,32 @@ public final class StallWatch implements AutoCloseable {
     public interface Listener {
         /// @param stalled the directories where any call hangs
         /// @param blocked those of them where a write or read does
-        void onStall(Set<Path> stalled, Set<Path> blocked);
+        /// @param metadataPaused whether the metadata loader waits too, so that all leaders should move
+        void onStall(Set<Path> stalled, Set<Path> blocked, boolean metadataPaused);
     }
 
     private final WatchedStorage storage;
     private final List<Path> directories;
+    private final MetadataCache metadata;
     private final Hazards hazards;
     private final Time time;
     private final Timer timer;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private boolean stalling;
+    private long publishingOffset = -1;
+    private int publishingSeconds;
     private volatile boolean closed;
 
-    StallWatch(WatchedStorage storage, List<Path> directories, Hazards hazards, Time time, Timer timer) {
+    StallWatch(
+            WatchedStorage storage,
+            List<Path> directories,
+            MetadataCache metadata,
+            Hazards hazards,
+            Time time,
+            Timer timer) {
         this.storage = storage;
         this.directories = directories;
+        this.metadata = metadata;
         this.hazards = hazards;
         this.time = time;
         this.timer = timer;
@@ -73,21 +86,36 @@ public final class StallWatch implements AutoCloseable {
             }
             if (isBlocked || isSlow) {
                 stalled.add(directory);
-                texts.put(directory.toString(), describe(directory, isBlocked));
             }
         }
+        boolean paused = tickPublishers() >= BLOCKED_SECONDS && !stalled.isEmpty();
+        stalled.forEach(it -> texts.put(it.toString(), describe(it, blocked.contains(it), paused)));
         if (stalling || !stalled.isEmpty()) {
             stalling = !stalled.isEmpty();
             hazards.replace(Hazard.LOG_DIRECTORY_STALLED, texts);
-            listeners.forEach(listener -> listener.onStall(stalled, blocked));
+            metadata.setPaused(paused);
+            listeners.forEach(listener -> listener.onStall(stalled, blocked, paused));
         }
     }
 
-    private static String describe(Path directory, boolean blocked) {
+    /// A publisher can begin to use a disk just before its stall is detected, and cannot be interrupted.
+    ///
+    /// @return for how many ticks the publishers have worked on the same image
+    private int tickPublishers() {
+        long offset = metadata.beingPublished() instanceof MetadataImage image ? image.offset() : -1;
+        publishingSeconds = offset >= 0 && offset == publishingOffset ? publishingSeconds + 1 : 0;
+        publishingOffset = offset;
+        return publishingSeconds;
+    }
+
+    private static String describe(Path directory, boolean blocked, boolean metadataPaused) {
         return (blocked
                         ? "A write, read or file operation in " + directory + " has not returned for " + BLOCKED_SECONDS
                         : "An fsync or deletion in " + directory + " has not returned for " + SLOW_SECONDS)
                 + " s. Other in-sync replicas take over its leaders, and partitions without one can be unavailable."
+                + (metadataPaused
+                        ? " The broker's metadata waits too, so its other directories also give up their leaders."
+                        : "")
                 + " Backups can fail. Check the disk and the kernel"
                 + " log. The directory is used again when the disk responds. If it does not, stop the broker and repair"
                 + " the disk. Do not start without this directory while it has the metadata log or a partition's only"

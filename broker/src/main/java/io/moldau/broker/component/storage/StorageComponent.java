@@ -83,7 +83,9 @@ public final class StorageComponent implements Component {
                 .toList();
         this.files = new WatchedStorage(platform.storage(), paths);
         this.stalls = node.closings()
-                .opened("disk stall monitor", new StallWatch(files, paths, node.hazards(), node.time(), node.timer()));
+                .opened(
+                        "disk stall monitor",
+                        new StallWatch(files, paths, node.cache(), node.hazards(), node.time(), node.timer()));
         stalls.start();
         this.logDirs = LogDirs.openAtOnce(
                 config.logDirs(),
@@ -122,7 +124,7 @@ public final class StorageComponent implements Component {
                 .thenAccept(reason -> node.faults().handle("broker registration", new StartException(reason)));
         node.closings().add("logs", this::closeLogs);
         spaces.watch(logDirs.spaces(), logDirs::logs, this::directoriesFull);
-        stalls.addListener((now, _) -> directoriesStalled(now));
+        stalls.addListener((now, _, metadataPaused) -> directoriesStalled(now, metadataPaused));
         logDirs.onOffline(failed -> directoryFailed(failed.path()));
     }
 
@@ -230,8 +232,9 @@ public final class StorageComponent implements Component {
         reportUnwritable();
     }
 
-    private synchronized void directoriesStalled(Set<Path> now) {
-        stalled = now;
+    private synchronized void directoriesStalled(Set<Path> now, boolean metadataPaused) {
+        // Without metadata the broker would not notice that it is elected.
+        stalled = metadataPaused ? directoryIds.keySet() : now;
         logDirs.setStalled(now);
         reportUnwritable();
     }
