@@ -222,6 +222,14 @@ public final class MoldauKeys {
                     + "fewest replicas; `free-bytes` the one with the most free bytes for each replica, for volumes of "
                     + "different sizes.");
 
+    public static final ConfigKey<List<String>> COORDINATOR_SKIP_UNDECODABLE = ConfigKey.of(
+                    "moldau.coordinator.skip.undecodable", ConfigType.list())
+            .defaultTo(List.of())
+            .importance(LOW)
+            .describedAs(
+                    "Partitions of internal topics, such as `__consumer_offsets-7`, whose coordinator loads without"
+                            + " the records that it cannot decode. Their offsets, members or transactions keep an earlier state.");
+
     public static final ConfigKey<Long> SCRUB_BYTES_PER_SECOND = ConfigKey.of(
                     "moldau.scrub.max.bytes.per.second", ConfigType.longAtLeast(0))
             .defaultTo(20_971_520L)
@@ -296,6 +304,7 @@ public final class MoldauKeys {
             KnownKey.used(STORAGE_RESERVE_BYTES).clusterWide(),
             KnownKey.used(READ_CHECK_INTERVAL_MS),
             KnownKey.used(PRODUCER_ID_MIN_IDLE_MS),
+            KnownKey.used(COORDINATOR_SKIP_UNDECODABLE),
             KnownKey.used(SCRUB_BYTES_PER_SECOND),
             KnownKey.used(METADATA_COPY_ENABLE),
             KnownKey.used(SCRUB_INTERVAL_MS));

@@ -3,6 +3,7 @@ package io.moldau.broker.component.coordinators;
 import io.moldau.broker.component.Component;
 import io.moldau.broker.component.NodeContext;
 import io.moldau.broker.component.Publishers;
+import io.moldau.broker.config.MoldauKeys;
 import io.moldau.broker.config.NetworkKeys;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.config.TransactionKeys;
@@ -24,6 +25,7 @@ import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.wire.record.Compression;
+import java.util.Set;
 
 /// What the coordinators of a broker share: their logs and memory, the creation of their topics, and the requests
 /// that brokers send each other for them.
@@ -117,7 +119,8 @@ public final class CoordinatorBase implements Component {
                 new CoordinatorBatchLimit(topic, node.resolver(), node::image),
                 loadBufferBytes,
                 writeTimeoutMs,
-                node.hazards());
+                node.hazards(),
+                Set.copyOf(node.config().get(MoldauKeys.COORDINATOR_SKIP_UNDECODABLE)));
     }
 
     PartitionRegistry partitions() {

@@ -11,6 +11,7 @@ import io.moldau.wire.record.Compression;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -33,6 +34,7 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> {
     /// @param batchLimit the largest batch that the topic takes at the moment, in bytes
     /// @param loadBufferBytes how much is read at a time while loading
     /// @param writeTimeoutMs how long an operation may wait for its records to be committed
+    /// @param skipsUndecodable the partitions, as `TOPIC-N`, that load without the records that cannot be decoded
     public record Services(
             CoordinatorLog log,
             RecordDecoder decoder,
@@ -45,7 +47,8 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> {
             IntSupplier batchLimit,
             int loadBufferBytes,
             long writeTimeoutMs,
-            Hazards hazards) {
+            Hazards hazards,
+            Set<String> skipsUndecodable) {
 
         /// With hazards that nothing reads.
         public Services(
@@ -72,7 +75,8 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> {
                     batchLimit,
                     loadBufferBytes,
                     writeTimeoutMs,
-                    new Hazards());
+                    new Hazards(),
+                    Set.of());
         }
 
         /// With a limit that never changes.

@@ -3,6 +3,7 @@ package io.moldau.broker.coordinator.runtime;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.common.hazard.Hazards;
+import io.moldau.wire.protocol.MalformedMessageException;
 
 /// The hazard of a shard that cannot be loaded in one leader epoch.
 record LoadHazard(Hazards hazards, TopicPartition partition, int leaderEpoch) {
@@ -21,7 +22,11 @@ record LoadHazard(Hazards hazards, TopicPartition partition, int leaderEpoch) {
                 offset,
                 cause,
                 "Inspect that offset with 'moldau log dump --records'. If a later release wrote the record, run that"
-                        + " release; if another replica is intact, move the leadership to it.");
+                        + " release; if another replica is intact, move the leadership to it."
+                        + (cause instanceof MalformedMessageException
+                                ? " Otherwise give up such records: restart the brokers of its replicas with"
+                                        + " moldau.coordinator.skip.undecodable=" + partition + "."
+                                : ""));
     }
 
     private void raise(long offset, RuntimeException cause, String remedy) {

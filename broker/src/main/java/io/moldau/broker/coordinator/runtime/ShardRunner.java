@@ -9,10 +9,7 @@ import io.moldau.log.producer.TransactionTerms;
 import io.moldau.wire.protocol.UnsupportedFieldException;
 import io.moldau.wire.record.BatchBuilder;
 import io.moldau.wire.record.ControlRecord;
-import io.moldau.wire.record.DecompressionLimits;
 import io.moldau.wire.record.RecordBatch;
-import io.moldau.wire.record.RecordBatches;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -522,6 +519,7 @@ final class ShardRunner<S extends CoordinatorShard> {
     /// Replays the log and starts to serve. Blocks for the disk; runs on a thread of the runtime's executor.
     void load() {
         long startedNanos = services.time().nanoseconds();
+        var replay = new ShardReplay(shard, partition, leaderEpoch, services);
         try {
             if (services.log().range(partition, leaderEpoch) == null) {
                 // The partition itself may learn of its new role a moment later than we do.
@@ -529,17 +527,21 @@ final class ShardRunner<S extends CoordinatorShard> {
                 services.timer().schedule(deadline, () -> services.executor().execute(this::loadUnlessClosed));
                 return;
             }
-            long end = replayLog();
+            long end = replay.run(() -> status == Status.LOADING);
             if (status != Status.LOADING) {
                 return;
             }
             // Records above the high watermark could still be lost with this leader, so nobody is shown them before.
             services.log()
-                    .whenCommitted(partition, leaderEpoch, end, () -> mailbox.submit(() -> activate(startedNanos)));
+                    .whenCommitted(
+                            partition,
+                            leaderEpoch,
+                            end,
+                            () -> mailbox.submit(() -> activate(startedNanos, replay.records())));
         } catch (RuntimeException failure) {
             if (failure instanceof ApiException e
                     && (e.error() == Errors.KAFKA_STORAGE_ERROR || e.error() == Errors.CORRUPT_MESSAGE)) {
-                loadAgainLater(e);
+                loadAgainLater(e, replay.offset());
                 return;
             }
             mailbox.submit(() -> {
@@ -551,14 +553,14 @@ final class ShardRunner<S extends CoordinatorShard> {
                             leaderEpoch,
                             failure);
                     services.metrics().shardFailedToLoad(partition);
-                    loadHazard.undecodable(loadOffset, failure);
+                    loadHazard.undecodable(replay.offset(), failure);
                 }
             });
         }
     }
 
     /// The log may be repaired from another replica. That can replace what was replayed, so the load starts over.
-    private void loadAgainLater(ApiException failure) {
+    private void loadAgainLater(ApiException failure, long offset) {
         LOG.error(
                 "Loading a coordinator failed and will be retried: partition={} leaderEpoch={} inMs={} reason=\"{}\"",
                 partition,
@@ -566,14 +568,12 @@ final class ShardRunner<S extends CoordinatorShard> {
                 retryMs,
                 failure.getMessage());
         services.metrics().shardFailedToLoad(partition);
-        long offset = loadOffset;
         mailbox.submit(() -> {
             if (status == Status.LOADING) {
                 loadHazard.unreadable(offset, failure);
             }
         });
         shard = newShard.get();
-        replayed = 0;
         var deadline = Deadline.afterMillis(services.time().nanoseconds(), retryMs);
         retryMs = Math.min(2 * retryMs, LAST_RETRY_MS);
         services.timer().schedule(deadline, () -> services.executor().execute(this::loadUnlessClosed));
@@ -587,78 +587,7 @@ final class ShardRunner<S extends CoordinatorShard> {
 
     private static final long ROLE_RETRY_MS = 10;
 
-    private long replayed;
-    private long loadOffset;
-
-    /// @return the offset up to which the shard knows the log
-    private long replayLog() {
-        shard.timeline().writeAt(Timeline.COMMITTED);
-        var range = services.log().range(partition, leaderEpoch);
-        if (range == null) {
-            throw new IllegalStateException("this node does not lead " + partition + " in epoch " + leaderEpoch);
-        }
-        long next = range.logStartOffset();
-        while (status == Status.LOADING) {
-            // Markers of transactions may still be added meanwhile, so the end is looked up again.
-            if (next >= range.logEndOffset()) {
-                range = services.log().range(partition, leaderEpoch);
-                if (range == null || next >= range.logEndOffset()) {
-                    return next;
-                }
-            }
-            loadOffset = next;
-            var chunk = services.log().read(partition, leaderEpoch, next, services.loadBufferBytes());
-            if (!chunk.hasRemaining()) {
-                return next;
-            }
-            long after = replay(chunk, next);
-            if (after == next) {
-                throw new IllegalStateException("no whole batch can be read at offset " + next);
-            }
-            next = after;
-        }
-        return next;
-    }
-
-    private long replay(ByteBuffer chunk, long from) {
-        long next = from;
-        var batches = new RecordBatches(chunk);
-        // What was read may end inside a batch, which the next read then begins with.
-        while (batches.tryNext() == RecordBatches.Step.BATCH) {
-            var batch = batches.batch();
-            next = batch.lastOffset() + 1;
-            loadOffset = batch.baseOffset();
-            for (var record : batch.records(DecompressionLimits.DEFAULT)) {
-                if (record.offset() < from) {
-                    continue;
-                }
-                loadOffset = record.offset();
-                if (batch.isControl()) {
-                    if (ControlRecord.parse(record) instanceof ControlRecord.EndTransaction end) {
-                        shard.replayEndTransaction(batch.producerId(), batch.producerEpoch(), end.committed());
-                    }
-                    continue;
-                }
-                var key = record.key();
-                if (key == null) {
-                    throw new IllegalStateException("the record at offset " + record.offset() + " has no key");
-                }
-                var decoded = services.decoder().decode(key, record.value());
-                if (decoded != null) {
-                    shard.replay(
-                            batch.isTransactional() ? batch.producerId() : RecordBatch.NO_PRODUCER_ID,
-                            batch.producerEpoch(),
-                            decoded,
-                            record.timestamp());
-                }
-                replayed++;
-            }
-            shard.onCommitted(Timeline.COMMITTED, batch.baseOffset());
-        }
-        return next;
-    }
-
-    private void activate(long startedNanos) {
+    private void activate(long startedNanos, long replayed) {
         if (status != Status.LOADING) {
             return;
         }

@@ -18,6 +18,7 @@ import io.moldau.wire.record.RecordBatches;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -55,7 +56,8 @@ class CoordinatorRuntimeTest {
                     () -> 2_000,
                     300,
                     5_000,
-                    hazards));
+                    hazards,
+                    Set.of()));
 
     private CounterShard shard() {
         return shards.getLast();
