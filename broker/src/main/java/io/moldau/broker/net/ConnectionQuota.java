@@ -38,6 +38,10 @@ final class ConnectionQuota {
         return allowances;
     }
 
+    void connectionEnded() {
+        fetchCredit.release();
+    }
+
     /// Counts a request whose answer is about to be written, and completes the answer.
     ///
     /// @param response null if the client gets none

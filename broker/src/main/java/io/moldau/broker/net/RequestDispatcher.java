@@ -81,6 +81,7 @@ final class RequestDispatcher {
 
     /// The connection is gone.
     void connectionEnded() {
+        quota.connectionEnded();
         if (whenEnded != null) {
             whenEnded.run();
         }

@@ -2,6 +2,7 @@ package io.moldau.broker.quota;
 
 import io.moldau.metadata.quota.QuotaKey;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,10 @@ public final class Allowance {
     private final int sampleSeconds;
     private final LongAdder throttled = new LongAdder();
     private final LongAdder throttledMs = new LongAdder();
+
+    /// Bytes that were counted for responses whose connection ended before they were sent.
+    private final AtomicLong returnedCredit = new AtomicLong();
+
     private volatile double limit;
     private volatile boolean retired;
 
@@ -138,11 +143,19 @@ public final class Allowance {
         return used;
     }
 
+    void returnCredit(long bytes) {
+        returnedCredit.addAndGet(bytes);
+    }
+
+    long takeReturnedCredit(long most) {
+        return Math.min(most, returnedCredit.getAndUpdate(left -> Math.max(0, left - most)));
+    }
+
     long sampleMs() {
         return TimeUnit.SECONDS.toMillis(sampleSeconds);
     }
 
-    private double perSample() {
+    double perSample() {
         return unitsPerSecond() * sampleSeconds;
     }
 

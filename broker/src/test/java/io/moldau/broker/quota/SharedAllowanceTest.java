@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.metadata.quota.QuotaKey;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SharedAllowanceTest {
@@ -13,8 +14,17 @@ class SharedAllowanceTest {
 
     /// One consumer takes 15 kB/s, and the other has a backlog in batches of that size.
     @ParameterizedTest
-    @ValueSource(ints = {10_000, 90_000, 400_000, 1_000_000})
-    void aBacklogGetsWhatAnotherConsumerLeaves(int batchBytes) {
+    @CsvSource({
+        "10000, false",
+        "90000, false",
+        "400000, false",
+        "1000000, false",
+        "10000, true",
+        "90000, true",
+        "400000, true",
+        "1000000, true"
+    })
+    void aBacklogGetsWhatAnotherConsumerLeaves(int batchBytes, boolean reconnects) {
         var quota = new Allowance(QuotaKey.CONSUMER_BYTE_RATE, "", "app", LIMIT, 11, 1);
         var credit = new FetchCredit();
         var liveCredit = new FetchCredit();
@@ -29,6 +39,10 @@ class SharedAllowanceTest {
                 int waitMs = credit.tryUse(quota, bytes, now);
                 backlog += waitMs == 0 ? bytes : 0;
                 resumeMs = ms + waitMs;
+                if (reconnects) {
+                    credit.release();
+                    credit = new FetchCredit();
+                }
             }
         }
 
