@@ -20,8 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /// Raises a hazard on a broker that acknowledges without an fsync although the active controller's settings have
 /// `moldau.durability=flushed`. A controller's file has no effect on brokers, and the metadata does not hold it, so
-/// each
-/// controller process gets one DescribeConfigs request. [#check] runs on the maintenance thread.
+/// each controller process gets one DescribeConfigs request. [#check] runs on the maintenance thread.
 public final class ControllerDurability {
 
     public static final long INTERVAL_MS = 5_000;
@@ -94,13 +93,21 @@ public final class ControllerDurability {
                         if (response == null) {
                             LOG.debug("The settings of controller {} are unknown", controller.id(), failure);
                         } else {
-                            known = new Setting(controller, isFlushed(response.as(DescribeConfigsResponseData.class)));
+                            known = new Setting(
+                                    controller, isFlushed(controller, response.as(DescribeConfigsResponseData.class)));
                         }
                     }
                 });
     }
 
-    private static boolean isFlushed(DescribeConfigsResponseData response) {
+    private static boolean isFlushed(ControllerRegistration controller, DescribeConfigsResponseData response) {
+        response.results().stream()
+                .filter(result -> result.errorCode() != 0)
+                .forEach(result -> LOG.warn(
+                        "Cannot compare {} with controller {}, which refused DescribeConfigs: {}",
+                        KEY,
+                        controller.id(),
+                        result.errorMessage()));
         return response.results().stream()
                 .flatMap(result -> result.configs().stream())
                 .anyMatch(config -> config.name().equals(KEY) && FLUSHED.equals(config.value()));
