@@ -59,6 +59,7 @@ class StalledDiskTest {
     private final Set<String> waitingThreads = ConcurrentHashMap.newKeySet();
     private volatile CountDownLatch gate = new CountDownLatch(0);
     private volatile String hangingCall = "write";
+    private volatile String hangingSuffix = "";
     private final AtomicLong scrubReads = new AtomicLong();
     private long scrubIntervalMs = TimeUnit.DAYS.toMillis(7);
 
@@ -229,6 +230,37 @@ class StalledDiskTest {
         }
     }
 
+    @Test
+    void theOtherPartitionsAreBackedUpWhileACompactionHangs() throws Exception {
+        try (var cluster = start();
+                var admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
+                var producer = producer(cluster)) {
+            cluster.node(2).logDirs().prefer(new TopicPartition("table", 0), data.resolve("sick"));
+            var topic = new NewTopic("table", Map.of(0, List.of(2)))
+                    .configs(Map.of("cleanup.policy", "compact", "segment.ms", "1"));
+            admin.createTopics(List.of(topic)).all().get();
+            send(producer, "alone", 1).get(1, TimeUnit.MINUTES);
+            hangingSuffix = ".log.cleaned";
+            gate = new CountDownLatch(1);
+            try {
+                Await.until("a compaction that hangs", () -> {
+                    if (waitingThreads.isEmpty()) {
+                        var _ = send(producer, "table", 0);
+                    }
+                    return cluster.hazards(2).count(Hazard.LOG_DIRECTORY_STALLED) == 1;
+                });
+
+                var backup = TieredStorageTest.backUp(cluster.node(1));
+
+                assertThat(backup.getLast().getCopiedBytes()).isPositive();
+                assertThat(backup.getLast().getStalePartitions()).isOne();
+                assertThat(backup.getProblem()).contains("Cannot copy table-0", "a compaction");
+            } finally {
+                gate.countDown();
+            }
+        }
+    }
+
     private static Uuid moveToTrash(TestCluster cluster, KafkaProducer<String, String> producer) throws Exception {
         send(producer, "deleted", 0).get();
         send(producer, "deleted", 1).get();
@@ -313,6 +345,7 @@ class StalledDiskTest {
         for (int id = 1; id <= 2; id++) {
             cluster.set(id, "remote.log.storage.system.enable", "true")
                     .set(id, "moldau.store.url", "file:" + Files.createDirectories(data.resolve("store")))
+                    .set(id, "moldau.backup.url", "file:" + Files.createDirectories(data.resolve("backups")))
                     .set(id, "remote.log.manager.task.interval.ms", "100");
         }
         cluster.start();
@@ -340,6 +373,7 @@ class StalledDiskTest {
             if (method.getName().equals(hangingCall)
                     && (real instanceof LogFile file ? file.path() : arguments[0]) instanceof Path path
                     && path.startsWith(data.resolve("sick"))
+                    && path.toString().endsWith(hangingSuffix)
                     && gate.getCount() > 0) {
                 waitingThreads.add(Thread.currentThread().getName());
                 gate.await();

@@ -14,6 +14,7 @@ import io.moldau.metadata.controller.op.BackupCalls;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.message.BackupStatusResponse;
 import io.moldau.metadata.message.OperateRequest;
+import io.moldau.metadata.record.BackupRecord;
 import io.moldau.testing.Await;
 import io.moldau.testing.LiveFiles;
 import io.moldau.testing.Part;
@@ -496,8 +497,28 @@ class TieredStorageTest {
                 .isZero();
     }
 
+    @Test
+    @RunsIn(Part.CI)
+    void anUnreadableTierCostsOnlyItsPartitionTheBackup() throws Exception {
+        start(1, List.of(1));
+        admin.createTopics(List.of(new NewTopic("other", 1, (short) 1))).all().get();
+        send("tiered");
+        alter(new ConfigResource(ConfigResource.Type.TOPIC, "orders"), "local.retention.ms", "1");
+        await("local deletion", () -> logOn(1).view().localLogStartOffset() == 1);
+        Files.move(store(), directory.resolve("unmounted"));
+
+        BackupRecord backup = backUp(cluster.node(1));
+
+        assertThat(backup.getLast().getStalePartitions()).isOne();
+        assertThat(backup.getProblem()).contains("Cannot copy orders-0 at offset 0");
+    }
+
     private void backUp() throws Exception {
-        Node node = cluster.node(1);
+        assertThat(backUp(cluster.node(1)).getProblem()).isEmpty();
+    }
+
+    /// Waits for a new cut.
+    static BackupRecord backUp(Node node) throws Exception {
         var request =
                 OperateRequest.newBuilder().setCall(BackupCalls.CREATE.key()).setPrincipal("User:test");
         var response = node.view()
@@ -506,9 +527,11 @@ class TieredStorageTest {
                 .get();
         long ticket =
                 BackupStatusResponse.parseFrom(response.getBody()).getBackup().getRequested();
-        await(
+        Await.until(
                 "the cut",
+                Duration.ofMinutes(3),
                 () -> node.metadata().image().backups().backup().getLast().getTicket() >= ticket);
+        return node.metadata().image().backups().backup();
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.moldau.broker.backup.BackupPruning;
 import io.moldau.broker.backup.BackupStore;
 import io.moldau.broker.backup.CutName;
 import io.moldau.broker.backup.SavedBatches;
+import io.moldau.broker.component.backup.StaleRestore;
 import io.moldau.broker.coordinator.group.OffsetsTopic;
 import io.moldau.broker.coordinator.transaction.TransactionRecordDecoder;
 import io.moldau.broker.coordinator.transaction.TransactionsTopic;
@@ -115,6 +116,8 @@ final class Backups {
         Map<Id, String> topics = new HashMap<>();
         cut.getTopicsList().forEach(topic -> topics.put(topic.getId(), topic.getName()));
         Map<TopicPartition, List<RecordBatch>> logs = new LinkedHashMap<>();
+        var restore = new StaleRestore(cut);
+        Set<TopicPartition> aborted = new HashSet<>();
         long groupsIncludedUntil = Long.MIN_VALUE;
         long dataMissingFrom = Long.MAX_VALUE;
         for (SavedChain chain : cut.getChainsList()) {
@@ -123,12 +126,15 @@ final class Backups {
             List<RecordBatch> batches = SavedBatches.of(store, name, chain);
             logs.put(partition, batches);
             checkOffsets(partition, chain, batches);
+            if (restore.abortsTransactions(chain)) {
+                aborted.add(partition);
+            }
             var times = committedAt.getOrDefault(partition, new TreeMap<>());
             var last = times.ceilingEntry(chain.getEndOffset());
             var next = times.higherEntry(chain.getEndOffset());
             if (partition.topic().equals(OffsetsTopic.NAME) && last != null && chain.getEndOffset() > 0) {
                 groupsIncludedUntil = Math.max(groupsIncludedUntil, last.getValue());
-            } else if (!partition.topic().startsWith("__") && next != null) {
+            } else if (!partition.topic().startsWith("__") && next != null && !restore.isStale(chain)) {
                 dataMissingFrom = Math.min(dataMissingFrom, next.getValue());
             }
         }
@@ -137,7 +143,10 @@ final class Backups {
                     "cut " + name.timeMs() + " has group offsets that were committed after records which it lacks",
                     null);
         }
-        checkTransactions(name, logs);
+        if (cut.getStaleCount() > 0 && !name.isIncomplete()) {
+            cluster.fail("cut " + name.timeMs() + " has stale partitions, and is named as complete", null);
+        }
+        checkTransactions(name, logs, aborted);
     }
 
     private void checkOffsets(TopicPartition partition, SavedChain chain, List<RecordBatch> batches) {
@@ -156,7 +165,10 @@ final class Backups {
     }
 
     /// The restored coordinator must end every transaction that is open in a partition.
-    private void checkTransactions(CutName name, Map<TopicPartition, List<RecordBatch>> logs) {
+    ///
+    /// @param aborted the partitions in which the restore itself does that
+    private void checkTransactions(
+            CutName name, Map<TopicPartition, List<RecordBatch>> logs, Set<TopicPartition> aborted) {
         Map<Long, TransactionLogValue> states = new HashMap<>();
         logs.forEach((partition, batches) -> {
             for (RecordBatch batch :
@@ -180,7 +192,7 @@ final class Backups {
                 }
             }
             for (long producer : open) {
-                if (!willEnd(states.get(producer), partition)) {
+                if (!aborted.contains(partition) && !willEnd(states.get(producer), partition)) {
                     cluster.fail(
                             "cut " + name.timeMs() + " leaves a transaction of producer " + producer + " open in "
                                     + partition + " for good",

@@ -41,6 +41,9 @@ public record BackupStore(ObjectStore objects) {
     /// The body is the same. The version keeps group members in Kafka's encoding from releases that cannot load them.
     private static final ObjectFormat CUT = new ObjectFormat("cut", 0x4D42_4354, 2, 32 << 20);
 
+    /// Earlier releases would restore stale partitions with open transactions, and with groups beyond their ends.
+    private static final ObjectFormat CUT_WITH_STALE = new ObjectFormat("cut", 0x4D42_4354, 3, 32 << 20);
+
     private static final ObjectFormat PAGE = new ObjectFormat("page of pieces", 0x4D42_5047, 1, 1 << 20);
 
     /// All cuts, by source and newest first.
@@ -123,28 +126,29 @@ public record BackupStore(ObjectStore objects) {
     }
 
     SavedCut read(String key) throws StoreException {
-        return parse(CUT, key, SavedCut.parser());
+        return parse(CUT_WITH_STALE, key, SavedCut.parser());
     }
 
     /// A cut for a restore into a cluster of that level, which may still be rolled back to a release of that level.
     public SavedCut readForRestore(CutName name, MoldauVersion level) throws StoreException {
         try {
-            return parse(cutFormat(level), CUTS + name.path(), SavedCut.parser());
+            return parse(
+                    cutFormat(level, level.isAtLeast(MoldauVersion.LEVEL_13)), CUTS + name.path(), SavedCut.parser());
         } catch (StoreException e) {
             if (e.kind() != Kind.NEWER_FORMAT) {
                 throw e;
             }
             // Fails if this release does not know the version either.
-            read(name);
+            int needed = read(name).getStaleCount() > 0 ? 13 : 5;
             throw new StoreException(
                     Kind.NEWER_FORMAT,
-                    "The cut of " + Instant.ofEpochMilli(name.timeMs()) + " needs level 5 of moldau.version, and this"
-                            + " cluster has level " + level.level()
+                    "The cut of " + Instant.ofEpochMilli(name.timeMs()) + " needs level " + needed
+                            + " of moldau.version, and this cluster has level " + level.level()
                             + ". Run 'moldau upgrade finalize' and restore again.");
         }
     }
 
-    /// Writes the version that every release with backups reads.
+    /// Writes the version that every release with backups reads, unless partitions are stale.
     public void write(String area, CutName name, SavedCut cut) throws StoreException {
         write(area, name, cut, MoldauVersion.LEVEL_3);
     }
@@ -155,10 +159,13 @@ public record BackupStore(ObjectStore objects) {
     }
 
     void write(String key, SavedCut cut, MoldauVersion level) throws StoreException {
-        cutFormat(level).put(objects, key, cut.toByteArray());
+        cutFormat(level, cut.getStaleCount() > 0).put(objects, key, cut.toByteArray());
     }
 
-    private static ObjectFormat cutFormat(MoldauVersion level) {
+    private static ObjectFormat cutFormat(MoldauVersion level, boolean hasStale) {
+        if (hasStale) {
+            return CUT_WITH_STALE;
+        }
         return level.isAtLeast(MoldauVersion.LEVEL_5) ? CUT : CUT_BELOW_LEVEL_5;
     }
 

@@ -29,6 +29,7 @@ public final class BackupVerification {
     /// The chains of the previous cut, by prefix.
     private Map<String, SavedChain> previous = Map.of();
 
+    private List<String> lastDetails = List.of();
     private long problemCount;
     private long bytes;
 
@@ -54,7 +55,10 @@ public final class BackupVerification {
         noting("", () -> {
             SavedCut cut = store.read(name);
             if (name.isIncomplete()) {
-                gaps.add(CutGaps.of(name, cut).describe());
+                CutGaps found = CutGaps.of(name, cut);
+                gaps.add(found.describe());
+                lastDetails = new ArrayList<>(found.details());
+                lastDetails.add(found.consequences());
             }
             Map<Id, String> topics = new HashMap<>();
             cut.getTopicsList().forEach(topic -> topics.put(topic.getId(), topic.getName()));
@@ -121,6 +125,11 @@ public final class BackupVerification {
     /// A description of each incomplete cut.
     public List<String> gaps() {
         return List.copyOf(gaps);
+    }
+
+    /// The causes and consequences of the last of the [#gaps].
+    public List<String> lastDetails() {
+        return List.copyOf(lastDetails);
     }
 
     public long bytes() {

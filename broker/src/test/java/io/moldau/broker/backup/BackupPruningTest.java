@@ -12,6 +12,7 @@ import io.moldau.metadata.message.SavedChain;
 import io.moldau.metadata.message.SavedCut;
 import io.moldau.metadata.message.SavedPage;
 import io.moldau.metadata.message.SavedRange;
+import io.moldau.metadata.message.SavedStalePartition;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -52,6 +53,19 @@ class BackupPruningTest {
     void recordsStayIfNoCutIsListed() throws Exception {
         store.delete(BackupStore.CUTS, cut(1, 0, page(0)));
         refusesAndDeletesNothing("has no backup");
+    }
+
+    @Test
+    void aCutWithStalePartitionsHasAVersionThatEarlierReleasesRefuse() throws Exception {
+        var name = new CutName(SOURCE, 1, ENDED).asIncomplete();
+        SavedCut cut = SavedCut.newBuilder()
+                .addStale(SavedStalePartition.getDefaultInstance())
+                .build();
+        store.write(BackupStore.CUTS, name, cut, MoldauVersion.LEVEL_13);
+
+        assertThat(store.readForRestore(name, MoldauVersion.LEVEL_13)).isEqualTo(cut);
+        assertThatThrownBy(() -> store.readForRestore(name, MoldauVersion.LEVEL_12))
+                .hasMessageContaining("needs level 13");
     }
 
     private void refusesAndDeletesNothing(String message) {

@@ -122,6 +122,17 @@ public final class LogCleaner {
         return !inProgress.isEmpty();
     }
 
+    /// The same, without the logs in stalled directories.
+    public synchronized boolean isAtWorkOutsideStalls() {
+        return inProgress.values().stream()
+                .anyMatch(directory -> directory == null || !dirs.stalled().contains(directory));
+    }
+
+    /// The logs whose segments are being replaced.
+    public synchronized Set<TopicPartition> atWork() {
+        return Set.copyOf(inProgress.keySet());
+    }
+
     /// A stalled directory that a compaction or repair is waiting for.
     public synchronized Optional<Path> awaitedDirectory() {
         return dirs.stalled().stream().filter(inProgress::containsValue).findAny();

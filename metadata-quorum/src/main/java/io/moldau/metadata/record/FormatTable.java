@@ -356,7 +356,15 @@ final class FormatTable {
             row(LEVEL_13, "StoreDeletionsResponse", "error_code error_message partition_errors"),
             // Level 13: the brokers of a recovered quorum, which distinguish it from a rehearsal
             row(LEVEL_13, "ControllerStatus", "claims"),
-            row(LEVEL_13, "RecoveryClaim", "incarnation brokers doubted disproved"));
+            row(LEVEL_13, "RecoveryClaim", "incarnation brokers doubted disproved"),
+            // Level 13: the partitions and topics that a cut lacks
+            row(LEVEL_13, "CutRequest", "skips_stalled"),
+            row(LEVEL_13, "CutResponse.Offsets", "compacting"),
+            row(LEVEL_13, "SavedStalePartition", "topic_id partition leader_epoch cause superseded"),
+            row(LEVEL_13, "SavedCut", "stale excluded_topics"),
+            row(LEVEL_13, "BackupRecord.Result", "stale_partitions"),
+            row(LEVEL_13, "AdvanceRestoreRequest", "warning"),
+            row(LEVEL_13, "RestoreRecord", "warning"));
 
     private FormatTable() {}
 

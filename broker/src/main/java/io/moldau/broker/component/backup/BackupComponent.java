@@ -203,6 +203,7 @@ public final class BackupComponent implements Component, MetadataPublisher {
                     (node.time().milliseconds() - backup.getLast().getCutMs()) / 1e3);
             metrics.add(
                     "moldau_backup_missed_offsets", (double) backup.getLast().getMissedOffsets());
+            metrics.add("moldau_backup_stale_partitions", backup.getLast().getStalePartitions());
         }
         if (!image.cluster().incarnation().equals(Uuid.ZERO)) {
             metrics.add("moldau_backup_source", 1, context.source());

@@ -19,6 +19,7 @@ import io.moldau.metadata.message.ReportBackupRequest;
 import io.moldau.metadata.record.RestoreRecord;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /// What backups and restores use of their broker.
@@ -55,6 +56,10 @@ public record BackupContext(
 
     long nowMs() {
         return node.time().milliseconds();
+    }
+
+    long monotonicMs() {
+        return TimeUnit.NANOSECONDS.toMillis(node.time().nanoseconds());
     }
 
     /// Whether this broker takes the cuts and directs a restore. Two may believe so for a while, which is harmless.

@@ -6,7 +6,10 @@ import io.moldau.broker.backup.CutName;
 import io.moldau.broker.backup.SourceLineage;
 import io.moldau.broker.component.backup.CutAttempt.Key;
 import io.moldau.broker.component.backup.CutAttempt.Target;
+import io.moldau.broker.component.backup.PartitionFaults.Stage;
+import io.moldau.broker.config.ClusterKeys;
 import io.moldau.common.ApiException;
+import io.moldau.common.MoldauVersion;
 import io.moldau.log.store.StoreException;
 import io.moldau.metadata.controller.op.BackupCalls;
 import io.moldau.metadata.image.MetadataImage;
@@ -14,6 +17,7 @@ import io.moldau.metadata.message.BackupStatusResponse;
 import io.moldau.metadata.message.ReportBackupRequest;
 import io.moldau.metadata.message.SavedChain;
 import io.moldau.metadata.message.SavedCut;
+import io.moldau.metadata.message.SavedStalePartition;
 import io.moldau.metadata.record.BackupRecord;
 import java.time.Instant;
 import java.util.HashMap;
@@ -25,6 +29,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,10 +61,15 @@ public final class BackupRun {
 
     private final CutName checkpoint;
     private final Map<Key, SavedChain> chains = new LinkedHashMap<>();
+    private final PartitionFaults faults;
     private final Set<String> foundCompacted = new HashSet<>();
     private List<Target> targets = List.of();
     private BackupRecord.@Nullable Result result;
     private LogStarts starts = new LogStarts(SavedCut.getDefaultInstance());
+    private StaleChains staleChains = new StaleChains(SavedCut.getDefaultInstance(), 0);
+
+    /// The cut that [#staleChains] draws on.
+    private @Nullable CutName lastIntact;
 
     /// Stays until a cut is stored, also from run to run: attempts that upload something may still all fail.
     private String problem;
@@ -82,6 +93,9 @@ public final class BackupRun {
         this.state = image.backups().backup();
         this.problem = state.getProblem();
         this.ticket = state.getRequested();
+        this.faults = new PartitionFaults(
+                context.level().isAtLeast(MoldauVersion.LEVEL_13),
+                2L * context.node().config().get(ClusterKeys.BROKER_SESSION_TIMEOUT_MS));
         this.checkpoint = new CutName(
                 image.cluster().incarnation().toString(),
                 context.nowMs(),
@@ -90,10 +104,14 @@ public final class BackupRun {
 
     /// Completes when the controller has the outcome.
     public CompletableFuture<?> run() {
-        return steps.repeat(() -> report(false)
-                        .thenCompose(_ -> attempt())
-                        .handle(this::retries)
-                        .thenCompose(again -> again ? steps.pause(RETRY_MS) : Steps.END))
+        return steps.repeat(() -> {
+                    faults.beginAttempt();
+                    return report(false)
+                            .thenCompose(_ -> attempt())
+                            .handle(this::retries)
+                            .thenCompose(
+                                    again -> again ? steps.pause(Math.max(RETRY_MS, faults.pauseMs())) : Steps.END);
+                })
                 .thenCompose(_ -> steps.run(this::leaveCheckpoint))
                 .thenCompose(_ -> {
                     var outcome = ReportBackupRequest.newBuilder().setTicket(ticket);
@@ -125,14 +143,14 @@ public final class BackupRun {
             return false;
         }
         return ++attempts < MAX_ATTEMPTS
-                && ++idleAttempts < MAX_IDLE_ATTEMPTS
+                && (faults.isCountingDown() || ++idleAttempts < MAX_IDLE_ATTEMPTS)
                 && context.isInCharge()
                 && context.configuredStore().isPresent();
     }
 
     private CompletableFuture<Void> attempt() {
         return steps.run(this::begin).thenCompose(_ -> {
-            var cut = new CutAttempt(context);
+            var cut = new CutAttempt(context, faults);
             return steps.repeat(() -> cut.pauseCompaction()
                             .thenCompose(
                                     running -> running ? upkeep(cut).thenCompose(_ -> steps.pause(200)) : Steps.END))
@@ -166,16 +184,35 @@ public final class BackupRun {
         CutName name = resumes ? running : cut;
         SavedCut previous = readIntact(BackupStore.CUTS, cut);
         starts = new LogStarts(previous == null ? SavedCut.getDefaultInstance() : previous);
+        findLastCopies(cut, previous);
         SavedCut newest = resumes ? readIntact(area, name) : previous;
         SavedCut base = newest != null && newest.getFull() == state.getFull() ? newest : null;
         if (base != null) {
-            base.getChainsList().forEach(chain -> chains.put(new Key(chain.getTopicId(), chain.getPartition()), chain));
+            chains.putAll(StaleChains.continuable(base, state.getFull()));
         }
         writeCheckpoint();
         if (name != null && base != null && !store.read(area, name).equals(base)) {
             throw Steps.passing("Another broker is writing a backup.");
         }
         begun = true;
+    }
+
+    /// A corrupt cut must not cost a stale partition the copy that older ones have.
+    private void findLastCopies(@Nullable CutName newest, @Nullable SavedCut content) throws StoreException {
+        lastIntact = content == null ? null : newest;
+        SavedCut intact = content;
+        if (newest != null && content == null && faults.allowsStale()) {
+            for (CutName older : context.store().names(BackupStore.CUTS, source() + "/")) {
+                intact = older.equals(newest) ? null : readIntact(BackupStore.CUTS, older);
+                if (intact != null) {
+                    lastIntact = older;
+                    break;
+                }
+            }
+        }
+        SavedCut last = intact == null ? SavedCut.getDefaultInstance() : intact;
+        staleChains = new StaleChains(last, state.getFull());
+        faults.continueFrom(last);
     }
 
     /// Before the first cut, so that a restore never offers this source without it. A bucket policy that does not allow
@@ -280,16 +317,44 @@ public final class BackupRun {
     private CompletableFuture<Void> copy(CutAttempt cut, Target target, boolean compacted, Map<Key, SavedChain> into) {
         SavedChain before = chains.get(target.key());
         var copy = new PartitionCopy(context, this, target, before, compacted);
+        var failure = new AtomicReference<@Nullable String>();
         return steps.repeat(() -> copy.step(cut, cutMs)
+                        .exceptionally(thrown -> {
+                            failure.set(faultOfPartition(thrown, copy));
+                            return false;
+                        })
                         .thenComposeAsync(more -> upkeep(cut).thenApply(_ -> more), steps))
+                .thenCompose(_ -> failure.get() == null ? Steps.DONE : steps.run(copy::uploadPending))
                 .whenComplete((_, _) -> copy.discardPending())
                 .thenRun(() -> {
+                    String cause = failure.get();
+                    if (cause != null) {
+                        noteFailedCopy(target, cause);
+                        return;
+                    }
+                    faults.passed(Stage.COPY, target);
                     into.put(target.key(), copy.chain());
                     if (copy.hasGap()) {
                         cutHasGap = true;
                         starts.noteOvertaken(target);
                     }
                 });
+    }
+
+    /// Rethrows what is not the partition's fault.
+    private static String faultOfPartition(Throwable failure, PartitionCopy copy) {
+        if (Steps.cause(failure) instanceof ApiException && !copy.needsPause()) {
+            return Steps.describe(failure);
+        }
+        throw new CompletionException(Steps.cause(failure));
+    }
+
+    /// The attempt continues if it can end with stale partitions, so that it waits for all of them at once.
+    private void noteFailedCopy(Target target, String cause) {
+        faults.failed(Stage.COPY, target, cause, context.monotonicMs());
+        if (!faults.allowsStale()) {
+            faults.requireNoneAwaited();
+        }
     }
 
     private CompletableFuture<?> upkeep(CutAttempt cut) {
@@ -352,6 +417,7 @@ public final class BackupRun {
     }
 
     private void publish(CutAttempt cut) throws StoreException {
+        faults.requireNoneAwaited();
         // Restores and prunes go by the names, so a clock that went back must not make this cut look older.
         long nameMs = Math.max(cutMs, newestCutMs + 1);
         if (nameMs > cutMs) {
@@ -360,19 +426,25 @@ public final class BackupRun {
         SavedCut.Builder saved =
                 cut.metadata().setTimeMs(nameMs).setFull(state.getFull()).setCopiedBytes(copiedBytes);
         Map<Target, Long> missed = new LinkedHashMap<>();
-        for (Target target : targets) {
-            SavedChain chain = Objects.requireNonNull(chains.get(target.key()));
-            long offsets = starts.missedOffsets(target, chain);
+        Map<Key, Target> partitions = new LinkedHashMap<>();
+        cut.scope.partitions().forEach(partition -> partitions.put(partition.key(), partition));
+        targets.forEach(target -> partitions.put(target.key(), target));
+        for (Target partition : partitions.values()) {
+            SavedChain chain = addChain(saved, partition);
+            long offsets = starts.missedOffsets(partition, chain);
             if (offsets > 0) {
-                missed.put(target, offsets);
+                missed.put(partition, offsets);
             }
-            saved.addChains(chain)
-                    .setMissedOffsets(saved.getMissedOffsets() + offsets)
-                    .setLogBytes(saved.getLogBytes() + target.offsets().getLogBytes());
+            saved.setMissedOffsets(saved.getMissedOffsets() + offsets)
+                    .setLogBytes(saved.getLogBytes() + partition.offsets().getLogBytes());
         }
         var unmarked = new CutName(source(), nameMs, checkpoint.run());
-        CutName name = cutHasGap ? unmarked.asIncomplete() : unmarked;
+        CutName name = cutHasGap || saved.getStaleCount() > 0 ? unmarked.asIncomplete() : unmarked;
         requireCheckpoint();
+        if (saved.getStaleCount() > 0) {
+            requireSomeCopied(saved);
+            protectStaleChains(saved.build());
+        }
         // The current level, because it can rise between the cut's image and its offsets.
         context.store().write(BackupStore.CUTS, name, saved.build(), context.level());
         if (!context.store().exists(BackupStore.RUNNING, checkpoint)) {
@@ -386,11 +458,16 @@ public final class BackupRun {
                 .setStore(context.store().objects().location())
                 .setCopiedBytes(copiedBytes)
                 .setMissedOffsets(saved.getMissedOffsets())
+                .setStalePartitions(saved.getStaleCount())
                 .build();
         missed.forEach((target, offsets) ->
                 LOG.warn("Records were deleted before a backup copied them partition={} offsets={}", target, offsets));
-        if (cutHasGap) {
-            problem = CutGaps.of(name, saved.build()).describe();
+        if (name.isIncomplete()) {
+            CutGaps gaps = CutGaps.of(name, saved.build());
+            problem = gaps.describe()
+                    + (gaps.stale().isEmpty()
+                            ? ""
+                            : " " + gaps.stale().getFirst().cause());
             LOG.warn("Backup incomplete reason=\"{}\"", problem);
             return;
         }
@@ -401,6 +478,35 @@ public final class BackupRun {
                 targets.size(),
                 cut.scope.excluded().size(),
                 copiedBytes);
+    }
+
+    private SavedChain addChain(SavedCut.Builder saved, Target partition) {
+        SavedChain chain = chains.get(partition.key());
+        if (faults.stale(partition) instanceof SavedStalePartition stale) {
+            StaleChains.Choice choice = staleChains.choose(partition, stale, chain);
+            chain = choice.chain();
+            saved.addStale(choice.partition());
+        }
+        saved.addChains(Objects.requireNonNull(chain));
+        return chain;
+    }
+
+    /// A cut of stale partitions alone would add nothing, and only look like a recent backup.
+    private void requireSomeCopied(SavedCut.Builder saved) {
+        if (saved.getStaleCount() == saved.getChainsCount()) {
+            attempts = MAX_ATTEMPTS;
+            throw Steps.passing(
+                    "No partition can be copied. " + saved.getStale(0).getCause());
+        }
+    }
+
+    /// They may come from a cut that the checkpoint does not continue. See [BackupPruning] for the order.
+    private void protectStaleChains(SavedCut saved) throws StoreException {
+        context.store().write(BackupStore.RUNNING, checkpoint, saved);
+        if (lastIntact != null && !context.store().exists(BackupStore.CUTS, lastIntact)) {
+            begun = false;
+            throw Steps.passing("Another broker is writing a backup.");
+        }
     }
 
     private void leaveCheckpoint() {
@@ -440,6 +546,7 @@ public final class BackupRun {
         copiedBytes += bytes;
         if (resumable != null) {
             idleAttempts = 0;
+            faults.passed(Stage.COPY, target);
             chains.put(target.key(), resumable);
         }
     }

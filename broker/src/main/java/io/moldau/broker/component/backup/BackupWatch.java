@@ -36,9 +36,10 @@ final class BackupWatch {
         dataSinceMs = hasData ? OptionalLong.of(dataSinceMs.orElse(nowMs)) : OptionalLong.empty();
         if (failed) {
             // Without the cause: `/ready` needs no login, and a store's own error text can name accounts.
-            return Optional.of(
-                    newest(backup) + " The last backup failed or is incomplete. 'moldau backup status' has the"
-                            + " cause and the remedy.");
+            int stale = backup.getLast().getStalePartitions();
+            return Optional.of(newest(backup) + (stale == 0 ? "" : " Partitions that it could not copy: " + stale + ".")
+                    + " The last backup failed or is incomplete. 'moldau backup status' has the"
+                    + " cause and the remedy.");
         }
         if (!hasData || !isOverdue(backup, intervalMs, nowMs)) {
             return Optional.empty();

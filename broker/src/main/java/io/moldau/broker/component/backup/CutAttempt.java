@@ -1,6 +1,7 @@
 package io.moldau.broker.component.backup;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.moldau.broker.component.backup.PartitionFaults.Stage;
 import io.moldau.broker.config.QueueConfigKeys;
 import io.moldau.broker.coordinator.transaction.TransactionsTopic;
 import io.moldau.common.MoldauVersion;
@@ -12,8 +13,10 @@ import io.moldau.metadata.message.CutRequest;
 import io.moldau.metadata.message.CutRequest.Step;
 import io.moldau.metadata.message.CutResponse;
 import io.moldau.metadata.message.CutResponse.Offsets;
+import io.moldau.metadata.message.SavedChain;
 import io.moldau.metadata.message.SavedCut;
 import io.moldau.metadata.message.SavedTopic;
+import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.record.Id;
 import io.moldau.metadata.record.MetadataRecords;
 import java.nio.ByteBuffer;
@@ -25,7 +28,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
 
 /// One attempt to find an end offset for every partition, such that no transaction is torn and no group is ahead of the
 /// data. Owned by the steps of its run.
@@ -33,8 +39,13 @@ import java.util.concurrent.CompletableFuture;
 /// The cut is valid if the high watermarks of the transaction log are the same before and after the others are read.
 /// Then a decided transaction has all its records inside, a complete one all its markers, and an open one no marker.
 /// The hold only makes that likely. The controller confirms afterwards that every reporting broker was the leader.
+/// Stale partitions take no part in this; [StaleRestore] makes up for them.
 final class CutAttempt {
-    record Key(Id topicId, int partition) {}
+    record Key(Id topicId, int partition) {
+        static Key of(SavedChain chain) {
+            return new Key(chain.getTopicId(), chain.getPartition());
+        }
+    }
 
     /// One partition of the cut.
     record Target(String topic, int leader, Offsets offsets) {
@@ -57,17 +68,39 @@ final class CutAttempt {
     final CutTopics scope;
     private final BackupContext context;
     private final long token;
-    private final Set<Integer> leaders;
+    private final PartitionFaults faults;
+
+    /// The partitions that are not stale, without offsets.
+    private final List<Target> wanted = new ArrayList<>();
+
+    private final Set<Integer> leaders = new TreeSet<>();
     private final Map<Key, Offsets> found = new HashMap<>();
     private boolean paused;
+    private boolean taking = true;
     private int reads;
 
-    CutAttempt(BackupContext context) {
+    CutAttempt(BackupContext context, PartitionFaults faults) {
+        this.faults = faults;
         this.context = context;
         this.image = context.node().image();
         this.token = context.node().platform().random().nextLong();
         this.scope = CutTopics.of(image, context.node().resolver());
-        this.leaders = scope.leaders();
+        for (Target partition : scope.partitions()) {
+            if (faults.stale(partition) != null) {
+                continue;
+            }
+            if (partition.leader() == PartitionRegistration.NO_LEADER) {
+                failed(partition, partition + " has no leader.");
+            } else {
+                wanted.add(partition);
+                leaders.add(partition.leader());
+            }
+        }
+        faults.requireNoneAwaited();
+    }
+
+    private void failed(Target partition, String cause) {
+        faults.failed(Stage.OFFSETS, partition, cause, context.monotonicMs());
     }
 
     /// Completes with whether a compaction is still running.
@@ -86,6 +119,7 @@ final class CutAttempt {
     CompletableFuture<?> resumeCompaction() {
         boolean was = paused;
         paused = false;
+        taking = false;
         return was ? send(Step.RESUME_COMPACTION).handle((_, _) -> true) : Steps.END;
     }
 
@@ -112,15 +146,19 @@ final class CutAttempt {
                 });
     }
 
+    /// A partition that is absent both times has no offsets in the cut, which [#targets] notices.
     private boolean isUnchanged(CutResponse after) {
-        TopicImage log = image.topics().topic(TransactionsTopic.NAME);
-        return after.getOffsetsCount() == (log == null ? 0 : log.partitions().size())
-                && after.getOffsetsList().stream().allMatch(now -> {
-                    Offsets before = found.get(new Key(now.getTopicId(), now.getPartition()));
-                    return before != null
-                            && before.getEndOffset() == now.getEndOffset()
-                            && before.getLeaderEpoch() == now.getLeaderEpoch();
-                });
+        Map<Key, Offsets> later = new HashMap<>();
+        after.getOffsetsList().forEach(it -> later.put(new Key(it.getTopicId(), it.getPartition()), it));
+        return wanted.stream()
+                .filter(partition -> partition.topic().equals(TransactionsTopic.NAME))
+                .allMatch(partition -> isSame(found.get(partition.key()), later.get(partition.key())));
+    }
+
+    private static boolean isSame(@Nullable Offsets before, @Nullable Offsets now) {
+        return before == null || now == null
+                ? before == null && now == null
+                : before.getEndOffset() == now.getEndOffset() && before.getLeaderEpoch() == now.getLeaderEpoch();
     }
 
     private CompletableFuture<Void> collect(Step step) {
@@ -130,17 +168,19 @@ final class CutAttempt {
     }
 
     private List<Target> targets() {
+        taking = false;
         var targets = new ArrayList<Target>();
-        for (TopicImage topic : scope.included()) {
-            topic.partitions().forEach((index, partition) -> {
-                Offsets offsets = found.get(new Key(MetadataRecords.id(topic.id()), index));
-                if (offsets == null || offsets.getLeaderEpoch() != partition.leaderEpoch()) {
-                    throw Steps.passing("The leader of " + topic.name() + "-" + index + " is changing."
-                            + CutTopics.remedy(topic.name()));
-                }
-                targets.add(new Target(topic.name(), partition.leader(), offsets));
-            });
+        for (Target partition : wanted) {
+            Offsets offsets = found.get(partition.key());
+            if (offsets == null
+                    || offsets.getLeaderEpoch() != partition.offsets().getLeaderEpoch()) {
+                failed(partition, "The leader of " + partition + " is changing, or does not know its high watermark.");
+            } else {
+                faults.passed(Stage.OFFSETS, partition);
+                targets.add(new Target(partition.topic(), partition.leader(), offsets));
+            }
         }
+        faults.requireNoneAwaited();
         return targets;
     }
 
@@ -161,27 +201,55 @@ final class CutAttempt {
     }
 
     private CompletableFuture<CutResponse> send(Step step, Set<Integer> brokers) {
-        byte[] request =
-                CutRequest.newBuilder().setStep(step).setToken(token).build().toByteArray();
-        var all = CompletableFuture.completedFuture(CutResponse.newBuilder());
+        byte[] request = CutRequest.newBuilder()
+                .setStep(step)
+                .setToken(token)
+                .setSkipsStalled(faults.allowsStale())
+                .build()
+                .toByteArray();
+        Map<Integer, CompletableFuture<ByteBuffer>> calls = new TreeMap<>();
         for (int leader : brokers) {
-            all = all.thenCombine(
+            calls.put(
+                    leader,
                     context.links()
                             .call(
                                     leader,
                                     CutService.KEY,
                                     MoldauVersion.LEVEL_3,
                                     ByteBuffer.wrap(request),
-                                    BackupContext.TIMEOUT_MS),
-                    (merged, response) -> {
-                        try {
-                            return merged.mergeFrom(CutResponse.parseFrom(response));
-                        } catch (InvalidProtocolBufferException e) {
-                            throw Steps.passing("Broker " + leader + " sent a malformed response: " + e.getMessage());
-                        }
-                    });
+                                    BackupContext.TIMEOUT_MS));
         }
-        return all.thenApplyAsync(CutResponse.Builder::build, context.steps());
+        return CompletableFuture.allOf(calls.values().toArray(CompletableFuture[]::new))
+                .handleAsync((_, failure) -> merge(calls, failure), context.steps());
+    }
+
+    private CutResponse merge(Map<Integer, CompletableFuture<ByteBuffer>> calls, @Nullable Throwable failure) {
+        if (failure != null) {
+            calls.forEach(this::blamePartitions);
+            throw new CompletionException(Steps.cause(failure));
+        }
+        var merged = CutResponse.newBuilder();
+        calls.forEach((leader, call) -> {
+            try {
+                merged.mergeFrom(CutResponse.parseFrom(call.resultNow()));
+            } catch (InvalidProtocolBufferException e) {
+                throw Steps.passing("Broker " + leader + " sent a malformed response: " + e.getMessage());
+            }
+        });
+        return merged.build();
+    }
+
+    /// Once they are all stale, their leader is no longer needed. After the offsets are read, a failure may be the
+    /// backup's own, such as a lease that ended during a slow upload.
+    private void blamePartitions(int leader, CompletableFuture<?> call) {
+        if (!taking || !call.isCompletedExceptionally()) {
+            return;
+        }
+        String reason = Steps.describe(call.exceptionNow());
+        wanted.stream()
+                .filter(partition -> partition.leader() == leader)
+                .forEach(
+                        it -> failed(it, "Broker " + leader + " does not report the offsets of " + it + ": " + reason));
     }
 
     /// The metadata that a restore needs. Brokers, their own settings and delegation tokens are left out.

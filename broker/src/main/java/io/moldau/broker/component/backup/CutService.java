@@ -12,6 +12,7 @@ import io.moldau.broker.request.NodeRequest;
 import io.moldau.broker.request.NodeRequestHandler;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.TopicPartition;
 import io.moldau.common.acl.AclOperation;
 import io.moldau.log.dir.LogCleaner;
 import io.moldau.metadata.message.CutRequest;
@@ -20,6 +21,7 @@ import io.moldau.metadata.message.CutResponse;
 import io.moldau.metadata.record.MetadataRecords;
 import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -84,26 +86,24 @@ public final class CutService implements NodeRequestHandler {
         try {
             CutRequest request = CutRequest.parseFrom(body);
             return CompletableFuture.supplyAsync(
-                    () -> ByteBuffer.wrap(
-                            serve(request.getStep(), request.getToken()).toByteArray()),
-                    steps);
+                    () -> ByteBuffer.wrap(serve(request).toByteArray()), steps);
         } catch (InvalidProtocolBufferException e) {
             return CompletableFuture.failedFuture(
                     new ApiException(Errors.INVALID_REQUEST, "Malformed request: " + e.getMessage()));
         }
     }
 
-    private CutResponse serve(Step step, long token) {
-        return switch (step) {
+    private CutResponse serve(CutRequest request) {
+        long token = request.getToken();
+        return switch (request.getStep()) {
             case PAUSE_COMPACTION, RENEW -> {
-                // The backup would wait without end, and keep compaction paused on all other disks of the cluster.
-                cleaner.awaitedDirectory().ifPresent(directory -> {
-                    throw Steps.passing("A compaction on broker " + node.nodeId()
-                            + " waits for the stalled log directory " + directory
-                            + ". Backups continue when its disk responds or that broker is stopped.");
-                });
-                lease(token, step == Step.RENEW);
-                yield CutResponse.newBuilder().setCompacting(cleaner.isAtWork()).build();
+                if (!request.getSkipsStalled()) {
+                    requireNoStalledCompaction();
+                }
+                lease(token, request.getStep() == Step.RENEW);
+                yield CutResponse.newBuilder()
+                        .setCompacting(request.getSkipsStalled() ? cleaner.isAtWorkOutsideStalls() : cleaner.isAtWork())
+                        .build();
             }
             case RESUME_COMPACTION -> {
                 leases.remove(token);
@@ -113,17 +113,25 @@ public final class CutService implements NodeRequestHandler {
                 if (transactions.hold(token)) {
                     var _ = steps.pause(HOLD_MS).thenRun(() -> transactions.release(token));
                 }
-                yield offsets(TransactionsTopic.NAME::equals);
+                yield offsets(request, TransactionsTopic.NAME::equals);
             }
-            case READ_GROUPS -> offsets(CutService::isOfGroups);
-            case READ_DATA -> offsets(topic -> !isOfGroups(topic) && !topic.equals(TransactionsTopic.NAME));
+            case READ_GROUPS -> offsets(request, CutService::isOfGroups);
+            case READ_DATA -> offsets(request, topic -> !isOfGroups(topic) && !topic.equals(TransactionsTopic.NAME));
             case RELEASE_TRANSACTIONS -> {
-                CutResponse after = offsets(TransactionsTopic.NAME::equals);
+                CutResponse after = offsets(request, TransactionsTopic.NAME::equals);
                 transactions.release(token);
                 yield after;
             }
             case UNRECOGNIZED -> throw new ApiException(Errors.INVALID_REQUEST, "Unknown step of a cut.");
         };
+    }
+
+    /// The backup would wait without end, and keep compaction paused on all other disks of the cluster.
+    private void requireNoStalledCompaction() {
+        cleaner.awaitedDirectory().ifPresent(directory -> {
+            throw Steps.passing("A compaction on broker " + node.nodeId() + " waits for the stalled log directory "
+                    + directory + ". Backups continue when its disk responds or that broker is stopped.");
+        });
     }
 
     private synchronized void lease(long token, boolean renews) {
@@ -138,7 +146,8 @@ public final class CutService implements NodeRequestHandler {
         return topic.equals(OffsetsTopic.NAME) || topic.equals(ShareStateTopic.NAME);
     }
 
-    private CutResponse offsets(Predicate<String> topics) {
+    private CutResponse offsets(CutRequest request, Predicate<String> topics) {
+        Set<TopicPartition> compacting = request.getSkipsStalled() ? cleaner.atWork() : Set.of();
         var response = CutResponse.newBuilder();
         for (Partition partition : partitions.onlinePartitions()) {
             int epoch = partition.leaderEpoch();
@@ -154,6 +163,7 @@ public final class CutService implements NodeRequestHandler {
                         .setLeaderEpoch(epoch)
                         .setStartOffset(start)
                         .setEndOffset(end)
+                        .setCompacting(compacting.contains(partition.topicPartition()))
                         .setLogBytes(partition.log().view().sizeInBytes());
             }
         }

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// run.
 ///
 /// The chain begins again if the log does not continue it, or if the log start passes the copy, which leaves a gap.
-/// Any other surprise fails the cut, and the next one decides.
+/// Any other surprise fails the copy, and the next cut decides.
 final class PartitionCopy {
     private static final short FETCH_VERSION = 17;
     private static final int FETCH_BYTES = 1 << 20;
@@ -57,6 +57,7 @@ final class PartitionCopy {
     private int lastEpoch;
     private boolean continues;
     private boolean outOfRange;
+    private boolean needsPause;
     private boolean tombstonesDropped;
     private int emptyFetches;
     private int corruptFetches;
@@ -114,6 +115,18 @@ final class PartitionCopy {
         pending.clear();
     }
 
+    /// After a failure: keeps the records before it, unless a part of this copy is of no use.
+    void uploadPending() throws StoreException {
+        if (!compacted && pending.size() > 0) {
+            upload();
+        }
+    }
+
+    /// Whether the copy has failed only because it needs a pause of compaction.
+    boolean needsPause() {
+        return needsPause;
+    }
+
     /// What is uploaded so far.
     SavedChain chain() {
         List<SavedRange> live = chain.getNewest().getPiecesList().stream()
@@ -142,6 +155,9 @@ final class PartitionCopy {
             chain.setCompleteMs(hasGap() ? 0 : cutMs);
             return Steps.END;
         }
+        if (compacted && cut.getCompacting()) {
+            return CompletableFuture.failedFuture(failed("a compaction or a repair of its log does not end"));
+        }
         boolean comparing = comparesLastBatch();
         var request = new FetchRequestData()
                 // Empty batches hold leader epochs and producers' sequences, and a plain consumer does not get all.
@@ -167,7 +183,11 @@ final class PartitionCopy {
                         // A batch can become corrupt after the leader has verified it. The next fetch finds that.
                         return corruptFetches > 0 ? context.steps().pause(CORRUPT_RETRY_MS) : Steps.MORE;
                     }
-                });
+                })
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        Steps.cause(failure) instanceof ApiException e
+                                ? failed(String.valueOf(e.getMessage()))
+                                : failure));
     }
 
     /// Another leader must show that it has the chain's last batch, because it cannot compare epochs in its tier. A
@@ -213,7 +233,8 @@ final class PartitionCopy {
         var fetched = response.responses().stream()
                 .flatMap(topic -> topic.partitions().stream())
                 .findFirst()
-                .orElseThrow(() -> failed(Errors.forCode(response.errorCode()).toString()));
+                .orElseThrow(
+                        () -> Steps.passing(Errors.forCode(response.errorCode()).toString()));
         Errors error = Errors.forCode(fetched.errorCode());
         boolean unproven = chain.getLeaderEpoch() != cut.getLeaderEpoch();
         if (unproven
@@ -232,7 +253,7 @@ final class PartitionCopy {
             return;
         }
         if (error != Errors.NONE) {
-            throw failed(error.toString());
+            throw Steps.passing(error.toString());
         }
         long before = position;
         tombstonesDropped |= ExpiredTag.of(fetched) > 0;
@@ -260,7 +281,7 @@ final class PartitionCopy {
         }
         corruptFetches = position == before && position < cut.getEndOffset() && fetchedAny ? corruptFetches + 1 : 0;
         if (corruptFetches > MAX_CORRUPT_FETCHES) {
-            throw failed("the batch there is corrupt");
+            throw Steps.passing("the batch there is corrupt");
         }
         if (position == before) {
             countEmptyFetch();
@@ -271,7 +292,7 @@ final class PartitionCopy {
 
     private void countEmptyFetch() {
         if (++emptyFetches > MAX_EMPTY_FETCHES) {
-            throw failed("the leader returns no records");
+            throw Steps.passing("the leader returns no records");
         }
     }
 
@@ -281,12 +302,13 @@ final class PartitionCopy {
             return true;
         }
         if (batch.nextOffset() > cut.getEndOffset()) {
-            throw failed("no batch ends at the cut");
+            throw Steps.passing("no batch ends at the cut");
         }
         if (batch.baseOffset() > position || batch.recordCount() <= batch.lastOffsetDelta()) {
             if (!compacted) {
+                needsPause = true;
                 run.noteCompacted(target.topic());
-                throw failed("it has been compacted");
+                throw Steps.passing("it has been compacted");
             }
             if (continues && (tombstonesDropped || mayHaveLostTombstones())) {
                 beginAgain();
@@ -347,6 +369,6 @@ final class PartitionCopy {
 
     private ApiException failed(String reason) {
         return Steps.passing("Cannot copy " + target + " at offset " + position + " from broker " + target.leader()
-                + ": " + reason + "." + CutTopics.remedy(target.topic()));
+                + ": " + reason + ".");
     }
 }

@@ -15,6 +15,7 @@ import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.message.AdvanceRestoreRequest;
 import io.moldau.metadata.message.BackupStatusResponse;
 import io.moldau.metadata.message.SavedChain;
+import io.moldau.metadata.message.SavedCut;
 import io.moldau.metadata.message.SavedRange;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.record.MetadataRecords;
@@ -57,6 +58,7 @@ public final class ReplicaLoader {
     /// Outlives this loader. The check reads all pages of all chains, which a retry should not wait for again.
     private final AtomicBoolean spaceChecked;
 
+    private StaleRestore stale = new StaleRestore(SavedCut.getDefaultInstance());
     private long totalOffsets;
     private final AtomicLong loadedOffsets = new AtomicLong();
     private final AtomicReference<@Nullable Throwable> firstFailure = new AtomicReference<>();
@@ -83,7 +85,10 @@ public final class ReplicaLoader {
 
     private void findReplicas() throws StoreException {
         MetadataImage image = context.node().image();
-        for (SavedChain chain : RestoreRun.read(context, state).getChainsList()) {
+        SavedCut cut = RestoreRun.read(context, state);
+        stale = new StaleRestore(cut);
+        for (SavedChain saved : cut.getChainsList()) {
+            SavedChain chain = stale.toLoad(saved);
             TopicImage topic = image.topics().topic(MetadataRecords.uuid(chain.getTopicId()));
             PartitionRegistration partition = topic == null ? null : topic.partition(chain.getPartition());
             if (topic == null || partition == null) {
@@ -145,21 +150,30 @@ public final class ReplicaLoader {
                         pieces.addAll(context.store().pieces(prefix, chain, partition.logEndOffset(), _ -> true))))
                 .thenCompose(_ -> steps.each(
                         pieces,
-                        piece -> load(partition, term, prefix, piece).thenCompose(_ -> {
+                        piece -> load(partition, term, chain, piece).thenCompose(_ -> {
                             reached.accept(piece.getEndOffset());
                             return claimReport() ? report(false, "").thenApply(_ -> true) : Steps.END;
                         })))
-                .thenCompose(_ -> append(partition, term, ByteBuffer.allocate(0)))
+                .thenCompose(_ -> append(partition, term, closingBatches(partition, chain)))
                 .thenCompose(_ -> steps.run(() -> {
-                    if (partition.logEndOffset() != chain.getEndOffset()) {
-                        throw Steps.passing(replica.name() + " ends at offset " + partition.logEndOffset()
-                                + ", and its backup at " + chain.getEndOffset() + ".");
-                    }
                     if (partition.log().hasFiles()) {
                         partition.log().flush();
                     }
                     reached.accept(chain.getEndOffset());
                 }));
+    }
+
+    /// What follows the chain's records. A restarted broker may have appended some of it already.
+    private ByteBuffer closingBatches(Partition partition, SavedChain chain) {
+        long end = partition.logEndOffset();
+        boolean aborts = stale.abortsTransactions(chain);
+        if (aborts ? end < chain.getEndOffset() : end != chain.getEndOffset()) {
+            throw Steps.passing(partition.topicPartition() + " ends at offset " + end + ", and its backup at "
+                    + chain.getEndOffset() + ".");
+        }
+        return aborts && partition.log().hasFiles()
+                ? stale.aborts(chain, partition.log().activeProducers(), end)
+                : ByteBuffer.allocate(0);
     }
 
     /// Ends the other lanes with the same cause, so that its report does not wait for their replicas.
@@ -171,9 +185,9 @@ public final class ReplicaLoader {
         });
     }
 
-    private CompletableFuture<Void> load(Partition partition, FollowerTerm term, String prefix, SavedRange piece) {
+    private CompletableFuture<Void> load(Partition partition, FollowerTerm term, SavedChain chain, SavedRange piece) {
         var chunks = new ArrayDeque<PieceIndex.Chunk>();
-        return steps.run(() -> chunks.addAll(context.store().chunks(prefix, piece)))
+        return steps.run(() -> chunks.addAll(context.store().chunks(prefix(chain), piece)))
                 .thenCompose(_ -> steps.repeat(() -> {
                     Throwable failure = firstFailure.get();
                     if (failure != null) {
@@ -186,21 +200,21 @@ public final class ReplicaLoader {
                     if (!context.memory().tryReserveOrAlone(size)) {
                         return steps.pause(MEMORY_WAIT_MS);
                     }
-                    return load(partition, term, prefix, piece, chunks.removeFirst())
+                    return load(partition, term, chain, piece, chunks.removeFirst())
                             .whenComplete((_, _) -> context.memory().release(size));
                 }));
     }
 
     /// Never throws, so that the caller always releases the chunk's memory.
     private CompletableFuture<Boolean> load(
-            Partition partition, FollowerTerm term, String prefix, SavedRange piece, PieceIndex.Chunk chunk) {
+            Partition partition, FollowerTerm term, SavedChain chain, SavedRange piece, PieceIndex.Chunk chunk) {
         try {
-            ByteBuffer bytes = context.store().batches(prefix, piece, chunk);
+            ByteBuffer bytes = context.store().batches(prefix(chain), piece, chunk);
             var batches = new RecordBatches(bytes.duplicate());
             while (batches.next() && batches.batch().nextOffset() <= partition.logEndOffset()) {
                 bytes.position(batches.nextPosition());
             }
-            return append(partition, term, bytes.slice());
+            return append(partition, term, stale.adjust(chain, bytes.slice()));
         } catch (StoreException | RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -59,12 +59,14 @@ public record RestoreRun(BackupContext context, RestoreRecord state) {
                 throw new ApiException(
                         Errors.UNKNOWN_TOPIC_OR_PARTITION, "The cut has no topic to exclude for " + unknown + ".");
             }
-            requireAcceptedGaps(name, found);
+            CutGaps gaps = CutGaps.of(name, withoutExcluded(found, state));
+            requireAcceptedGaps(name, gaps);
             writeLineage(name);
             context.pin(name).write(found, context.level());
             return List.of(AdvanceRestoreRequest.newBuilder()
                     .setCut(name.path())
                     .setCutMs(name.timeMs())
+                    .setWarning(context.level().isAtLeast(MoldauVersion.LEVEL_13) ? warning(gaps) : "")
                     .setNextProducerId(found.getNextProducerId()));
         }
         SavedCut cut = read(context, state);
@@ -103,9 +105,12 @@ public record RestoreRun(BackupContext context, RestoreRecord state) {
         }
     }
 
+    private static String warning(CutGaps gaps) {
+        return gaps.isEmpty() ? "" : gaps.describe() + " " + gaps.consequences();
+    }
+
     /// A restore cannot be cancelled, so only the operator may choose between missing records and an older cut.
-    private void requireAcceptedGaps(CutName name, SavedCut cut) throws StoreException {
-        CutGaps gaps = CutGaps.of(name, withoutExcluded(cut, state));
+    private void requireAcceptedGaps(CutName name, CutGaps gaps) throws StoreException {
         if (gaps.isEmpty() || state.getWanted().getAtMs() == name.timeMs()) {
             return;
         }
@@ -117,7 +122,7 @@ public record RestoreRun(BackupContext context, RestoreRecord state) {
         throw new ApiException(
                 Errors.POLICY_VIOLATION,
                 gaps.describe() + " Restore it without them with --at " + Instant.ofEpochMilli(name.timeMs())
-                        + alternative + ".");
+                        + alternative + ". " + gaps.consequences());
     }
 
     /// Begins another request if the last is full, and returns the size of the last with these records.

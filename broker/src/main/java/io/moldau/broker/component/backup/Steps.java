@@ -19,6 +19,7 @@ import java.util.function.Function;
 public final class Steps implements Executor, AutoCloseable {
     static final CompletableFuture<Boolean> MORE = CompletableFuture.completedFuture(true);
     static final CompletableFuture<Boolean> END = CompletableFuture.completedFuture(false);
+    static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
     interface Action {
         void run() throws StoreException;

@@ -1,7 +1,6 @@
 package io.moldau.broker.component.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.common.Uuid;
 import io.moldau.metadata.image.TopicImage;
@@ -16,25 +15,18 @@ class CutTopicsTest {
     private static final TopicImage OFFLINE = topic("offline", PartitionRegistration.NO_LEADER);
 
     @Test
-    void aPartitionWithoutALeaderFailsTheCutAndNamesTheRemedy() {
-        assertThatThrownBy(CutTopics.of(List.of(HEALTHY, OFFLINE), _ -> false)::leaders)
-                .hasMessageContainingAll("offline-0 has no leader", "topic offline moldau.backup.exclude=true");
-    }
-
-    @Test
-    void theLeadersOfExcludedTopicsAreNotNeeded() {
+    void thePartitionsOfExcludedTopicsAreNotNeeded() {
         var scope = CutTopics.of(List.of(HEALTHY, OFFLINE, topic("scratch", 2)), name -> !name.equals("healthy"));
 
-        assertThat(scope.leaders()).containsExactly(1);
+        assertThat(scope.partitions()).singleElement().hasToString("healthy-0");
         assertThat(scope.excluded()).containsExactly("offline", "scratch");
     }
 
     @Test
-    void anInternalTopicIsNeverExcludedAndIsReportedFirst() {
-        var topics = List.of(OFFLINE, topic("__consumer_offsets", PartitionRegistration.NO_LEADER));
-
-        assertThatThrownBy(CutTopics.of(topics, "__consumer_offsets"::equals)::leaders)
-                .hasMessage("__consumer_offsets-0 has no leader.");
+    void anInternalTopicIsNeverExcluded() {
+        assertThat(CutTopics.of(List.of(topic("__consumer_offsets", 1)), _ -> true)
+                        .excluded())
+                .isEmpty();
     }
 
     private static TopicImage topic(String name, int leader) {

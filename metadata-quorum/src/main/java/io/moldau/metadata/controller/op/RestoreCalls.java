@@ -169,7 +169,10 @@ public final class RestoreCalls {
         } else if (before.getPhase() == Phase.REQUESTED) {
             restored.skipProducerIds(
                     request.getNextProducerId() + PRODUCER_ID_GAP + random.nextLong(RANDOM_PRODUCER_ID_GAP));
-            state.setPhase(Phase.IMPORTING).setCut(request.getCut()).setCutMs(request.getCutMs());
+            state.setPhase(Phase.IMPORTING)
+                    .setCut(request.getCut())
+                    .setCutMs(request.getCutMs())
+                    .setWarning(BackupCalls.shortened(request.getWarning()));
         } else if (before.getPhase() == Phase.IMPORTING) {
             request.getRecordsList().forEach(restored::add);
             request.getTopicsList().forEach(restored::addTopic);

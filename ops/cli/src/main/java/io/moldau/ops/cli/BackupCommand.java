@@ -133,6 +133,9 @@ final class BackupCommand {
             case FINISHED -> "The restore of " + cut + " is finished.";
         };
         return state
+                + (restore.getWarning().isEmpty() || restore.getPhase().getNumber() < Phase.OPEN_VALUE
+                        ? ""
+                        : "\n" + restore.getWarning())
                 + (restore.getReducedTopics() == 0
                         ? ""
                         : "\nToo few brokers were running to give " + Words.count(restore.getReducedTopics(), "topic")
@@ -173,11 +176,13 @@ final class BackupCommand {
                         : backup.getLast().getCopiedBytes());
         value.put("lastCutIncomplete", isIncomplete(backup.getLast().getCut()));
         value.put("missedOffsets", backup.getLast().getMissedOffsets());
+        value.put("stalePartitions", backup.getLast().getStalePartitions());
         value.put("problem", backup.getProblem());
         value.put("restorePhase", restore.getPhase().name().toLowerCase(Locale.ROOT));
         value.put("restoredCutMs", restore.getCut().isEmpty() ? -1 : restore.getCutMs());
         value.put("restoredCutIncomplete", isIncomplete(restore.getCut()));
         value.put("restoreProblem", restoreProblem(restore));
+        value.put("restoreWarning", restore.getWarning());
         value.put("absentBrokers", List.copyOf(status.getAbsentBrokersList()));
         value.put("topicsWithFewerReplicas", restore.getReducedTopics());
         value.put("skippedSettings", List.copyOf(restore.getSkippedSettingsList()));

@@ -133,6 +133,7 @@ abstract class BackupStoreCommand implements Callable<Integer> {
             var table = new TextTable(
                     "TIME", "SOURCE", "TOPICS", "PARTITIONS", "LOCAL SIZE", "ADDED", "MISSED OFFSETS", "STATE");
             var values = new ArrayList<Map<String, Object>>();
+            var notes = new ArrayList<String>();
             for (CutName name : all.stream()
                     .sorted(Comparator.comparingLong(CutName::timeMs).reversed())
                     .limit(Math.max(0, limit))
@@ -157,7 +158,15 @@ abstract class BackupStoreCommand implements Callable<Integer> {
                     value.put("logBytes", cut.getLogBytes());
                     value.put("copiedBytes", cut.getCopiedBytes());
                     value.put("missedOffsets", cut.getMissedOffsets());
-                    value.put("incompletePartitions", CutGaps.of(name, cut).partitions());
+                    CutGaps gaps = CutGaps.of(name, cut);
+                    value.put("incompletePartitions", gaps.partitions());
+                    value.put(
+                            "stalePartitions",
+                            gaps.stale().stream().map(Listing::json).toList());
+                    if (values.size() == 1 && !gaps.isEmpty()) {
+                        notes.add(gaps.describe());
+                        notes.addAll(gaps.details());
+                    }
                 } catch (StoreException e) {
                     // One corrupt cut must not hide the others.
                     table.row(Words.instant(name.timeMs()), name.source(), "-", "-", "-", "-", "-", "unreadable");
@@ -165,10 +174,17 @@ abstract class BackupStoreCommand implements Callable<Integer> {
                     context.note(String.valueOf(e.getMessage()));
                 }
             }
-            context.print(
-                    json,
-                    Map.of("cuts", values),
-                    table + "\n" + values.size() + " of " + Words.count(all.size(), "cut") + ".");
+            notes.addFirst(values.size() + " of " + Words.count(all.size(), "cut") + ".");
+            context.print(json, Map.of("cuts", values), table + "\n" + String.join("\n", notes));
+        }
+
+        private static Map<String, Object> json(CutGaps.Stale stale) {
+            Map<String, Object> value = new LinkedHashMap<>();
+            value.put("partition", stale.partition());
+            value.put("endOffset", stale.endOffset());
+            value.put("lastCompleteMs", stale.completeMs() == 0 ? -1 : stale.completeMs());
+            value.put("cause", stale.cause());
+            return value;
         }
     }
 
@@ -225,6 +241,7 @@ abstract class BackupStoreCommand implements Callable<Integer> {
                         + " of records.");
             }
             lines.addAll(verification.gaps());
+            lines.addAll(verification.lastDetails());
             context.print(json, value, String.join("\n", lines));
             if (!problems.isEmpty()) {
                 throw new ToolException(

@@ -16,6 +16,7 @@ final class BackupCatalog {
             gauge(
                     "moldau_backup_missed_offsets",
                     "Offsets that were deleted without a copy since the cut before the newest."),
+            gauge("moldau_backup_stale_partitions", "Partitions that could not be copied up to the newest cut."),
             gauge(
                     "moldau_backup_restore_unfinished",
                     "1 from the start of a restore until `backup restore --finish`."));

@@ -80,23 +80,21 @@ class ExclusionBackupIT {
 
     @Test
     @RunsIn(Part.BACKUP)
-    void aCorruptBatchNamesTheRemedy() throws Exception {
+    void excludingATopicWithACorruptBatchMakesCutsCompleteAgain() throws Exception {
         try (Node _ = start("original");
                 var producer = producer(Map.of())) {
             createTopics();
+            producer.send(new ProducerRecord<>("broken", "a")).get();
             producer.send(new ProducerRecord<>("broken", "b".repeat(1000))).get();
             try (var file = new RandomAccessFile(segment("original").toFile(), "rw")) {
                 file.seek(500);
                 file.writeLong(-1);
             }
-            String remedy = "configs set topic broken moldau.backup.exclude=true";
-            moldau("configs set broker default moldau.backup.interval.ms=1000").succeeded();
-            Await.until(
-                    "the error names the remedy",
-                    Duration.ofSeconds(60),
-                    () -> moldau("backup status").succeeded().contains(remedy));
+            assertThat(moldau("backup create").succeeded()).contains("incomplete", "Cannot copy broken-0 at offset 1");
+            assertThat(Ran.command("backup", "list", "--url", store()).succeeded())
+                    .contains("broken-0 ends at offset 1");
 
-            moldau(remedy).succeeded();
+            moldau("configs set topic broken moldau.backup.exclude=true").succeeded();
             assertThat(moldau("backup create").succeeded()).doesNotContain("Last error");
         }
     }
