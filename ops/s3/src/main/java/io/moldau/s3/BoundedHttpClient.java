@@ -79,8 +79,9 @@ final class BoundedHttpClient implements SdkHttpClient {
         private final int limitMs;
         private volatile boolean aborted;
 
-        /// Guarded by this.
+        // Guarded by this.
         private boolean bodyClosed;
+        private boolean reading;
 
         Exchange(ExecutableHttpRequest request, int limitMs) {
             this.request = request;
@@ -130,9 +131,26 @@ final class BoundedHttpClient implements SdkHttpClient {
         @Override
         public synchronized void abort() {
             aborted = true;
-            if (!bodyClosed) {
-                // Closing waits for a read in progress.
+            if (!bodyClosed && !reading) {
+                // Closing can drain the response.
                 Thread.startVirtualThread(request::abort);
+            }
+        }
+
+        /// An abort waits for the read's end, as it would in the JDK. If it got the stream's lock first, the read would
+        /// wait for the draining.
+        private synchronized void beginRead() throws IOException {
+            checkDeadline();
+            if (aborted) {
+                throw new IOException("the client is closed");
+            }
+            reading = true;
+        }
+
+        private synchronized void endRead() {
+            reading = false;
+            if (aborted) {
+                abort();
             }
         }
 
@@ -158,9 +176,19 @@ final class BoundedHttpClient implements SdkHttpClient {
             }
 
             @Override
+            public int read() throws IOException {
+                byte[] one = new byte[1];
+                return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
+            }
+
+            @Override
             public int read(byte[] bytes, int offset, int length) throws IOException {
-                checkDeadline();
-                return in.read(bytes, offset, length);
+                beginRead();
+                try {
+                    return in.read(bytes, offset, length);
+                } finally {
+                    endRead();
+                }
             }
 
             @Override

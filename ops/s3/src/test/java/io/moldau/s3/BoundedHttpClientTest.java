@@ -1,10 +1,12 @@
 package io.moldau.s3;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.testing.Await;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -26,6 +28,7 @@ class BoundedHttpClientTest {
     /// Notes the threads that close its one response.
     private static final class Connection implements SdkHttpClient, ExecutableHttpRequest {
         private final List<Thread> closers = new CopyOnWriteArrayList<>();
+        private Runnable onRead = () -> {};
 
         @Override
         public ExecutableHttpRequest prepareRequest(HttpExecuteRequest request) {
@@ -35,6 +38,12 @@ class BoundedHttpClientTest {
         @Override
         public HttpExecuteResponse call() {
             var body = new ByteArrayInputStream(new byte[1]) {
+                @Override
+                public synchronized int read(byte[] bytes, int offset, int length) {
+                    onRead.run();
+                    return super.read(bytes, offset, length);
+                }
+
                 @Override
                 public void close() {
                     abort();
@@ -60,13 +69,7 @@ class BoundedHttpClientTest {
     void theCallerClosesAResponseOnlyIfNothingElseHas(boolean aborted) throws IOException {
         var connection = new Connection();
         try (var http = new BoundedHttpClient(3_600_000, connection)) {
-            var get = SdkHttpRequest.builder()
-                    .method(SdkHttpMethod.GET)
-                    .protocol("http")
-                    .host("127.0.0.1")
-                    .build();
-            var request = http.prepareRequest(
-                    HttpExecuteRequest.builder().request(get).build());
+            var request = prepareGet(http);
             var body = request.call().responseBody().orElseThrow();
             if (aborted) {
                 request.abort();
@@ -80,6 +83,34 @@ class BoundedHttpClientTest {
                     .filteredOn(Thread.currentThread()::equals)
                     .hasSize(aborted ? 0 : 1);
         }
+    }
+
+    @Test
+    void aTimeoutClosesTheResponseOnlyAfterARead() throws IOException {
+        var connection = new Connection();
+        try (var http = new BoundedHttpClient(3_600_000, connection)) {
+            var request = prepareGet(http);
+            var body = request.call().responseBody().orElseThrow();
+            connection.onRead = () -> {
+                request.abort();
+                Await.pass(Duration.ofMillis(100));
+                assertThat(connection.closers).isEmpty();
+            };
+
+            assertThat(body.read()).isZero();
+
+            Await.until("the end of the connection", () -> !connection.closers.isEmpty());
+            assertThatThrownBy(body::read).isInstanceOf(SocketTimeoutException.class);
+        }
+    }
+
+    private static ExecutableHttpRequest prepareGet(BoundedHttpClient http) {
+        var get = SdkHttpRequest.builder()
+                .method(SdkHttpMethod.GET)
+                .protocol("http")
+                .host("127.0.0.1")
+                .build();
+        return http.prepareRequest(HttpExecuteRequest.builder().request(get).build());
     }
 
     @Test
