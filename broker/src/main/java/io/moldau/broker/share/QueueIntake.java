@@ -57,6 +57,9 @@ final class QueueIntake {
     /// short scan would read a whole batch.
     private boolean expiring;
 
+    /// The places that are counted for a scan whose records have not come yet.
+    private int reserved;
+
     private boolean closed;
     private @Nullable Now lastSearch;
 
@@ -137,6 +140,23 @@ final class QueueIntake {
         return worthIt || (restoresOrder() && room > 0) ? Math.clamp(room, 0, MAX_SCAN) : 0;
     }
 
+    /// Counts the [#scanBudget] as used until [#endScan], so that queues which read at the same time do not all plan
+    /// with the same free memory.
+    ///
+    /// @param offsets how many there are to read
+    /// @return how many records the scan may bring
+    int beginScan(long offsets) {
+        reserved = (int) Math.min(scanBudget(), offsets);
+        countMemory();
+        return reserved;
+    }
+
+    /// Also if it has failed.
+    void endScan() {
+        reserved = 0;
+        countMemory();
+    }
+
     /// The other places are for due records.
     private int scanLimit() {
         return MAX_UNFINISHED - (delays == null ? 0 : READ_AHEAD);
@@ -185,6 +205,7 @@ final class QueueIntake {
 
     /// @return whether records were finished or began to wait
     boolean scanned(RecordFacts.Scan scan, Now now) {
+        reserved = 0;
         if (scan.from() != position) {
             return false;
         }
@@ -538,7 +559,7 @@ final class QueueIntake {
 
     /// After the window has changed its size. A parked key counts as one record.
     void countMemory() {
-        memory.count(closed ? 0 : window.size() + parked.size());
+        memory.count(closed ? 0 : window.size() + parked.size() + reserved);
     }
 
     void close() {

@@ -245,6 +245,7 @@ public final class QueuePartition {
         } finally {
             synchronized (owner) {
                 stepping = false;
+                intake.endScan();
                 review();
             }
         }
@@ -291,7 +292,10 @@ public final class QueuePartition {
                 return;
             }
             lastPass = read.pass();
-            most = Math.max(1, intake.scanBudget());
+            most = read.pass() == Pass.NEW ? beginScan(read) : 0;
+            if (read.pass() == Pass.NEW && most == 0) {
+                return;
+            }
             facts = new FactsReader(
                     groupId,
                     owner.partition().topicPartition().topic(),
@@ -326,6 +330,13 @@ public final class QueuePartition {
             apply(scan, read.pass(), pauseNanos);
         }
         stall(read.pass()).update(from, problem, shared.time().nanoseconds());
+    }
+
+    /// Under the monitor. The share's monitor keeps other partitions from taking the same memory meanwhile.
+    private int beginScan(Read read) {
+        synchronized (shared.queues().windowMemory()) {
+            return intake.beginScan(read.end() - read.from());
+        }
     }
 
     private void failed(long offset, String reason) {

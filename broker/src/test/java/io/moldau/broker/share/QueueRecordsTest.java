@@ -374,6 +374,30 @@ class QueueRecordsTest {
     }
 
     @Test
+    void queuesThatReadAtTheSameTimeStayWithinTheShare() throws IOException {
+        windows = new MemoryShare(MemoryUse.QUEUE_WINDOWS, 10_000L * WindowMemory.RECORD_BYTES);
+        for (int i = 0; i < 3_000; i++) {
+            append(0, -1, RecordFacts.NEVER);
+        }
+        var queues = new ArrayList<QueueRecords>();
+        var scans = new ArrayList<RecordFacts.Scan>();
+        for (int i = 0; i < 12; i++) {
+            queues.add(load(backoff()));
+            scans.add(scan(0, queues.getLast().intake().beginScan(log.size()), false));
+        }
+        queues.removeFirst().intake().endScan();
+        scans.removeFirst();
+        for (int i = 0; i < queues.size(); i++) {
+            queues.get(i).scanned(scans.get(i), now());
+        }
+
+        assertThat(queues).allMatch(it -> it.runCount() >= WindowMemory.MIN_RECORDS);
+        assertThat(windows.used())
+                .isLessThanOrEqualTo(windows.limit())
+                .isEqualTo(queues.stream().mapToLong(QueueRecords::runCount).sum() * WindowMemory.RECORD_BYTES);
+    }
+
+    @Test
     void recordsOfAnIdleQueueExpireWhileMemoryIsShort() throws IOException {
         windows.reserve(windows.limit());
         for (int i = 0; i < 100; i++) {
