@@ -144,18 +144,16 @@ final class SimulatedNetwork {
     CompletableFuture<Boolean> probe(Machine from, int to, long timeoutMs) {
         var gone = new CompletableFuture<Boolean>();
         long answered = scheduler.now() + latency() + latency();
-        if (isCut(from.id(), to) || isCut(to, from.id()) || dark.contains(to)) {
+        if (!connects(from, to)) {
             answered = scheduler.now() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         }
-        scheduler.at(
-                answered,
-                from,
-                "probe",
-                () -> gone.complete(!isCut(from.id(), to)
-                        && !isCut(to, from.id())
-                        && !dark.contains(to)
-                        && servers.apply(to) == null));
+        scheduler.at(answered, from, "probe", () -> gone.complete(connects(from, to) && servers.apply(to) == null));
         return gone;
+    }
+
+    /// Whether packets pass in both directions.
+    boolean connects(Machine from, int to) {
+        return !isCut(from.id(), to) && !isCut(to, from.id()) && !dark.contains(to);
     }
 
     private long latency() {

@@ -34,6 +34,7 @@ import io.moldau.metadata.channel.NodeToController;
 import io.moldau.metadata.controller.ConfigValidator;
 import io.moldau.metadata.controller.ControllerMetrics;
 import io.moldau.metadata.controller.ControllerSettings;
+import io.moldau.metadata.controller.LivenessProbe;
 import io.moldau.metadata.controller.QuorumController;
 import io.moldau.metadata.controller.TopicConfigDescriber;
 import io.moldau.metadata.quorum.SimulatedQuorum;
@@ -50,6 +51,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -339,8 +341,21 @@ final class SimulatedNode extends Machine {
                         }
                     },
                     faults,
-                    (listener, timeoutMs) ->
-                            cluster.network().probe(SimulatedNode.this, cluster.nodeOf(listener.host()), timeoutMs),
+                    new LivenessProbe() {
+                        @Override
+                        public CompletableFuture<Boolean> isGone(Endpoint listener, long timeoutMs) {
+                            return cluster.network()
+                                    .probe(SimulatedNode.this, cluster.nodeOf(listener.host()), timeoutMs);
+                        }
+
+                        @Override
+                        public CompletableFuture<Boolean> accepts(Endpoint listener, long timeoutMs) {
+                            int to = cluster.nodeOf(listener.host());
+                            return isGone(listener, timeoutMs)
+                                    .thenApply(
+                                            gone -> !gone && cluster.network().connects(SimulatedNode.this, to));
+                        }
+                    },
                     hazards);
         }
 

@@ -11,6 +11,7 @@ public final class PeerActivity {
     private static final long NOT_HEARD = Long.MIN_VALUE;
 
     private final Map<Integer, AtomicLong> heardNanos = new ConcurrentHashMap<>();
+    private final Map<Integer, AtomicLong> respondedNanos = new ConcurrentHashMap<>();
     private final LongSupplier nanos;
 
     /// Without a clock: every broker that was heard was heard just now.
@@ -29,6 +30,31 @@ public final class PeerActivity {
         }
     }
 
+    /// A leader has responded to a fetch. Unlike its own fetches, that shows that it can be reached.
+    public void responded(int leaderId) {
+        heard(leaderId);
+        AtomicLong last = respondedNanos.get(leaderId);
+        if (last != null) {
+            last.setRelease(nanos.getAsLong());
+        }
+    }
+
+    /// This broker fetches from these leaders from now on.
+    public void follow(Set<Integer> leaderIds) {
+        respondedNanos.keySet().retainAll(leaderIds);
+        leaderIds.forEach(id -> respondedNanos.computeIfAbsent(id, _ -> new AtomicLong(NOT_HEARD)));
+    }
+
+    public boolean follows(int leaderId) {
+        return respondedNanos.containsKey(leaderId);
+    }
+
+    /// As [#takeAgeNanos], for [#responded].
+    public long takeResponseAgeNanos(int leaderId) {
+        AtomicLong last = respondedNanos.get(leaderId);
+        return last == null ? -1 : takeAge(last);
+    }
+
     /// Whether the broker was heard since the last call. The first call starts watching it.
     public boolean take(int brokerId) {
         return takeAgeNanos(brokerId) >= 0;
@@ -36,9 +62,11 @@ public final class PeerActivity {
 
     /// As [#take], but returns how long ago that last was; -1 if it was not heard.
     public long takeAgeNanos(int brokerId) {
-        long last = heardNanos
-                .computeIfAbsent(brokerId, _ -> new AtomicLong(NOT_HEARD))
-                .getAndSet(NOT_HEARD);
+        return takeAge(heardNanos.computeIfAbsent(brokerId, _ -> new AtomicLong(NOT_HEARD)));
+    }
+
+    private long takeAge(AtomicLong lastNanos) {
+        long last = lastNanos.getAndSet(NOT_HEARD);
         return last == NOT_HEARD ? -1 : Math.max(0, nanos.getAsLong() - last);
     }
 

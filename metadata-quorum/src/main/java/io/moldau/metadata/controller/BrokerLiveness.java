@@ -21,6 +21,7 @@ import io.moldau.metadata.message.RegisterBrokerResponse;
 import io.moldau.metadata.message.ReportSilenceRequest;
 import io.moldau.metadata.message.ReportSilenceResponse;
 import io.moldau.metadata.quorum.MetadataQuorum;
+import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.wire.message.UnregisterBrokerRequestData;
 import io.moldau.wire.message.UnregisterBrokerResponseData;
 import java.util.ArrayList;
@@ -56,6 +57,7 @@ final class BrokerLiveness {
     private final BrokerWatch watch;
     private final BrokerProcesses processes = new BrokerProcesses();
     private final SilenceReports silences = new SilenceReports();
+    private final UnreachableBrokers unreachable = new UnreachableBrokers();
     private final UnheardBrokers unheard = new UnheardBrokers();
     private final ControllerReachability reachability;
     private final AtomicReference<ClusterImage> watched = new AtomicReference<>();
@@ -133,6 +135,7 @@ final class BrokerLiveness {
         if (handingOver) {
             return;
         }
+        probeListeners(now);
         if (isUnreached(now)) {
             handOver("Neither a voter nor a broker connects to this controller, so it may be unreachable");
             return;
@@ -351,6 +354,7 @@ final class BrokerLiveness {
             if (sender != null && sender.epoch() == request.getBrokerEpoch()) {
                 long now = time.nanoseconds();
                 int reportedIn = queue.epoch();
+                unreachable.add(request, now);
                 for (SilenceReports.Hung hung : silences.add(
                         image,
                         request,
@@ -369,6 +373,30 @@ final class BrokerLiveness {
             metrics.silentBrokerFenced(hung.brokerId());
             fence(hung.brokerId(), hung.brokerEpoch(), "it does not respond to brokers " + hung.witnesses());
         }
+    }
+
+    private void probeListeners(long now) {
+        if (unreachable.beginRound(queue.image().cluster(), now)) {
+            var _ = watch.connectToAll(queue.image().cluster())
+                    .thenAccept(accepted -> queue.signal(() -> listenersProbed(accepted)));
+        }
+    }
+
+    private void listenersProbed(Map<Integer, Boolean> accepted) {
+        unreachable.probed(time.nanoseconds());
+        if (!queue.isOpen()) {
+            return;
+        }
+        queue.internal(
+                "markUnreachable",
+                image -> {
+                    List<MetadataRecord> records = unreachable.plan(image.cluster(), accepted, time.nanoseconds());
+                    return ControllerResult.of(records, records);
+                },
+                records -> records.forEach(record -> LOG.warn(
+                        "the reachability of a broker has changed: broker={} reachable={}",
+                        record.getBrokerMode().getBrokerId(),
+                        !record.getBrokerMode().getUnreachable())));
     }
 
     // ---- Brokers that may have crashed.

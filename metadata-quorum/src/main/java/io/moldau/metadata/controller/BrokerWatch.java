@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -62,6 +63,24 @@ final class BrokerWatch {
                 : CompletableFuture.completedFuture(false);
     }
 
+    /// Connects to every active broker. Completes on any thread with whether each has accepted, and never fails.
+    CompletableFuture<Map<Integer, Boolean>> connectToAll(ClusterImage cluster) {
+        var attempts = new TreeMap<Integer, CompletableFuture<Boolean>>();
+        for (BrokerRegistration broker : cluster.brokers()) {
+            if (broker.isActive() && !broker.listeners().isEmpty()) {
+                attempts.put(
+                        broker.id(),
+                        probe.accepts(listener(broker), PROBE_TIMEOUT_MS).exceptionally(_ -> false));
+            }
+        }
+        return CompletableFuture.allOf(attempts.values().toArray(CompletableFuture[]::new))
+                .thenApply(_ -> {
+                    var accepted = new TreeMap<Integer, Boolean>();
+                    attempts.forEach((id, attempt) -> accepted.put(id, attempt.join()));
+                    return accepted;
+                });
+    }
+
     /// Connects to the running brokers that have not accepted a connection yet, and updates the hazards.
     ///
     /// @return whether it has to be called again even if the cluster does not change
@@ -79,7 +98,7 @@ final class BrokerWatch {
                     .whenComplete((accepted, failure) -> loop.execute(() -> listeners.checked(
                             target, failure == null && Boolean.TRUE.equals(accepted), time.nanoseconds())));
         }
-        reportUnreachable();
+        reportUnreachable(cluster);
         for (var clone : Map.copyOf(cloneHazardEndNanos).entrySet()) {
             if (now - clone.getValue() >= 0) {
                 cloneHazardEndNanos.remove(clone.getKey());
@@ -94,10 +113,23 @@ final class BrokerWatch {
         hazards.raise(Hazard.DUPLICATE_BROKER, subject(brokerId), message);
     }
 
-    private void reportUnreachable() {
+    private void reportUnreachable(ClusterImage cluster) {
         var now = new HashSet<Integer>();
+        cluster.modeMap().forEach((id, mode) -> {
+            if (mode.unreachable() && cluster.isActive(id)) {
+                now.add(id);
+                hazards.raise(
+                        Hazard.BROKER_LISTENER_UNREACHABLE,
+                        subject(id),
+                        "Broker " + id + " sends heartbeats, but a follower and the active controller cannot connect to"
+                                + " its inter-broker listener. It leads only partitions that have no other in-sync"
+                                + " replica until it accepts a connection. Check its firewall and advertised.listeners.");
+            }
+        });
         for (ReachableListeners.Target target : listeners.unreachable(FAILURES_UNTIL_HAZARD)) {
-            now.add(target.brokerId());
+            if (!now.add(target.brokerId())) {
+                continue;
+            }
             Endpoint listener = target.listener();
             hazards.raise(
                     Hazard.BROKER_LISTENER_UNREACHABLE,

@@ -109,7 +109,7 @@ final class ControllerTasks {
                 "vacateBrokers", 0, 0, VacateBrokers::isNeeded, new VacateBrokers(p.settings())::plan, moved -> {
                     if (moved > 0) {
                         LOG.info(
-                                "leaders moved away from brokers that are draining, slow or stopping: partitions={}",
+                                "leaders moved away from brokers that are draining, slow, unreachable or stopping: partitions={}",
                                 moved);
                     }
                     return false;

@@ -17,13 +17,15 @@ import java.util.Locale;
 /// @param removedDirectories the log directories that a removed broker had
 /// @param lostDirectoryUntilMs until when the balancer avoids a broker that has registered without one of its log
 ///     directories, by the controller's clock; 0 if it does not
+/// @param unreachable whether a follower and the controller cannot connect to it
 public record BrokerMode(
         State state,
         long maintenanceUntilMs,
         Uuid maintenanceProcess,
         boolean slow,
         List<Uuid> removedDirectories,
-        long lostDirectoryUntilMs) {
+        long lostDirectoryUntilMs,
+        boolean unreachable) {
 
     public static final BrokerMode DEFAULT = new BrokerMode(State.ACTIVE, 0, Uuid.ZERO, false, List.of());
 
@@ -33,6 +35,17 @@ public record BrokerMode(
         DRAINING,
         /// It may not register with the directories that it had.
         REMOVED
+    }
+
+    /// Of a node that is reachable.
+    public BrokerMode(
+            State state,
+            long maintenanceUntilMs,
+            Uuid maintenanceProcess,
+            boolean slow,
+            List<Uuid> removedDirectories,
+            long lostDirectoryUntilMs) {
+        this(state, maintenanceUntilMs, maintenanceProcess, slow, removedDirectories, lostDirectoryUntilMs, false);
     }
 
     /// Of a node that has lost no directory.
@@ -55,7 +68,8 @@ public record BrokerMode(
                 record.getRemovedDirectoriesList().stream()
                         .map(MetadataRecords::uuid)
                         .toList(),
-                record.getLostDirectoryUntilMs());
+                record.getLostDirectoryUntilMs(),
+                record.getUnreachable());
     }
 
     public MetadataRecord toRecord(int brokerId) {
@@ -66,6 +80,7 @@ public record BrokerMode(
                 .setMaintenanceUntilMs(maintenanceUntilMs)
                 .setMaintenanceProcess(MetadataRecords.id(maintenanceProcess))
                 .setSlow(slow)
+                .setUnreachable(unreachable)
                 .setLostDirectoryUntilMs(lostDirectoryUntilMs);
         removedDirectories.forEach(directory -> record.addRemovedDirectories(MetadataRecords.id(directory)));
         return MetadataRecord.newBuilder().setBrokerMode(record).build();
@@ -81,7 +96,7 @@ public record BrokerMode(
 
     /// If false, the broker leads only partitions that no other in-sync replica can take.
     public boolean shouldLead() {
-        return state == State.ACTIVE && !slow && !inMaintenance();
+        return state == State.ACTIVE && !slow && !unreachable && !inMaintenance();
     }
 
     public boolean takesReplicas() {
@@ -89,20 +104,33 @@ public record BrokerMode(
     }
 
     public BrokerMode withState(State next) {
-        return new BrokerMode(next, maintenanceUntilMs, maintenanceProcess, slow, List.of(), lostDirectoryUntilMs);
+        return new BrokerMode(
+                next, maintenanceUntilMs, maintenanceProcess, slow, List.of(), lostDirectoryUntilMs, unreachable);
     }
 
     public BrokerMode withSlow(boolean next) {
         return new BrokerMode(
-                state, maintenanceUntilMs, maintenanceProcess, next, removedDirectories, lostDirectoryUntilMs);
+                state,
+                maintenanceUntilMs,
+                maintenanceProcess,
+                next,
+                removedDirectories,
+                lostDirectoryUntilMs,
+                unreachable);
     }
 
     public BrokerMode withMaintenance(long untilMs, Uuid process) {
-        return new BrokerMode(state, untilMs, process, slow, removedDirectories, lostDirectoryUntilMs);
+        return new BrokerMode(state, untilMs, process, slow, removedDirectories, lostDirectoryUntilMs, unreachable);
     }
 
     public BrokerMode withLostDirectory(long untilMs) {
-        return new BrokerMode(state, maintenanceUntilMs, maintenanceProcess, slow, removedDirectories, untilMs);
+        return new BrokerMode(
+                state, maintenanceUntilMs, maintenanceProcess, slow, removedDirectories, untilMs, unreachable);
+    }
+
+    public BrokerMode withUnreachable(boolean next) {
+        return new BrokerMode(
+                state, maintenanceUntilMs, maintenanceProcess, slow, removedDirectories, lostDirectoryUntilMs, next);
     }
 
     public BrokerMode withoutMaintenance() {
@@ -113,7 +141,8 @@ public record BrokerMode(
         return new BrokerMode(State.REMOVED, 0, Uuid.ZERO, false, List.copyOf(directories));
     }
 
-    /// How it differs from the default: `draining`, `removed`, `maintenance`, `slow` and `lost_directory`.
+    /// How it differs from the default: `draining`, `removed`, `maintenance`, `slow`, `lost_directory` and
+    /// `unreachable`.
     public List<String> flags() {
         var flags = new ArrayList<String>();
         if (state != State.ACTIVE) {
@@ -127,6 +156,9 @@ public record BrokerMode(
         }
         if (hasLostDirectory()) {
             flags.add("lost_directory");
+        }
+        if (unreachable) {
+            flags.add("unreachable");
         }
         return List.copyOf(flags);
     }

@@ -354,6 +354,9 @@ final class FormatTable {
             row(LEVEL_13, "StoreDeletionsRequest", "partitions seen"),
             row(LEVEL_13, "StoreDeletionsRequest.Partition", "topic_id partition_id deleted"),
             row(LEVEL_13, "StoreDeletionsResponse", "error_code error_message partition_errors"),
+            // Level 13: leaders that accept no connections
+            row(LEVEL_13, "ReportSilenceRequest", "unresponsive_leaders"),
+            row(LEVEL_13, "BrokerModeRecord", "unreachable"),
             // Level 13: the brokers of a recovered quorum, which distinguish it from a rehearsal
             row(LEVEL_13, "ControllerStatus", "claims"),
             row(LEVEL_13, "RecoveryClaim", "incarnation brokers doubted disproved"),

@@ -29,8 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Watches the brokers that this one replicates with, and reports silent ones to the controller
-/// ([SilenceReports]). It ticks on the timer's thread, because a hung disk can hold the background threads, and
-/// only while there are other brokers. Its monitor guards the state and is not held while sending.
+/// ([SilenceReports]), as well as leaders that send requests but no responses. It ticks on the timer's thread, because
+/// a hung disk can hold the background threads, and only while there are other brokers. Its monitor guards the state
+/// and is not held while sending.
 public final class SilenceComponent implements Component, MetadataPublisher, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SilenceComponent.class);
@@ -45,6 +46,10 @@ public final class SilenceComponent implements Component, MetadataPublisher, Aut
     private final long timeoutMs;
 
     private final Map<Integer, PeerSilence> peers = new TreeMap<>();
+    /// The peers that this broker follows, judged by their responses alone: one that accepts no connections still
+    /// fetches.
+    private final Map<Integer, PeerSilence> leaders = new TreeMap<>();
+
     private @Nullable TimerTask next;
     private long tickedNanos;
     private long plannedMs;
@@ -115,6 +120,9 @@ public final class SilenceComponent implements Component, MetadataPublisher, Aut
         for (PeerSilence peer : peers.values()) {
             plannedMs = Math.min(plannedMs, peer.nextTickMs());
         }
+        for (PeerSilence leader : leaders.values()) {
+            plannedMs = Math.min(plannedMs, leader.nextTickMs());
+        }
         next = peers.isEmpty()
                 ? null
                 : node.timer().schedule(tickedNanos + TimeUnit.MILLISECONDS.toNanos(plannedMs), this::tick);
@@ -148,13 +156,43 @@ public final class SilenceComponent implements Component, MetadataPublisher, Aut
         if (silent.stream().allMatch(peer -> peer.getSilentMs() < timeoutMs)) {
             silent.clear();
         }
-        if (!reporting && (reportedAny || !silent.isEmpty())) {
+        List<Integer> unresponsive = tickLeaders(elapsedMs, sends);
+        boolean any = !silent.isEmpty() || !unresponsive.isEmpty();
+        if (!reporting && (reportedAny || any)) {
             reporting = true;
-            reportedAny = !silent.isEmpty();
-            sends.add(() -> send(silent));
+            reportedAny = any;
+            sends.add(() -> send(silent, unresponsive));
         }
         schedule();
         return sends;
+    }
+
+    /// @return the leaders that have not responded for the timeout
+    private List<Integer> tickLeaders(long elapsedMs, List<Runnable> sends) {
+        if (!node.image().features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_13)) {
+            return List.of();
+        }
+        leaders.entrySet()
+                .removeIf(it -> !activity.follows(it.getKey())
+                        || !(peers.get(it.getKey()) instanceof PeerSilence peer)
+                        || peer.brokerEpoch() != it.getValue().brokerEpoch());
+        List<Integer> unresponsive = new ArrayList<>();
+        peers.forEach((id, peer) -> {
+            if (!activity.follows(id)) {
+                return;
+            }
+            long agoMs = Math.floorDiv(activity.takeResponseAgeNanos(id), 1_000_000);
+            boolean isNew = !leaders.containsKey(id);
+            PeerSilence leader = leaders.computeIfAbsent(id, _ -> new PeerSilence(peer.brokerEpoch()));
+            if (leader.tick(elapsedMs, plannedMs, isNew ? 0 : agoMs)) {
+                probes++;
+                sends.add(() -> probe(id, leader));
+            }
+            if (leader.silentMs() >= timeoutMs) {
+                unresponsive.add(id);
+            }
+        });
+        return unresponsive;
     }
 
     private void probe(int brokerId, PeerSilence peer) {
@@ -171,11 +209,12 @@ public final class SilenceComponent implements Component, MetadataPublisher, Aut
                 });
     }
 
-    private void send(List<ReportSilenceRequest.SilentBroker> silent) {
+    private void send(List<ReportSilenceRequest.SilentBroker> silent, List<Integer> unresponsive) {
         ReportSilenceRequest request = ReportSilenceRequest.newBuilder()
                 .setBrokerId(node.nodeId())
                 .setBrokerEpoch(brokerEpoch.getAsLong())
                 .addAllSilent(silent)
+                .addAllUnresponsiveLeaders(unresponsive)
                 .setTimeoutMs(timeoutMs)
                 .setHeartbeatIntervalMs(node.config().get(ClusterKeys.BROKER_HEARTBEAT_INTERVAL_MS))
                 .build();

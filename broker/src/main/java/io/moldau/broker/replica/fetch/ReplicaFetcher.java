@@ -580,7 +580,7 @@ final class ReplicaFetcher {
                 noAnswer(failure);
                 return;
             }
-            services.activity().heard(leaderId);
+            services.activity().responded(leaderId);
             FetchResponseData response = answer.response();
             Errors error = Errors.forCode(response.errorCode());
             switch (error) {

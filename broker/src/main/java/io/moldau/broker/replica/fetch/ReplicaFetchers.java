@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Has every replica of this node that is not a leader follow its leader: one [ReplicaFetcher] for each leading
@@ -169,6 +170,7 @@ public final class ReplicaFetchers implements MetadataPublisher, AutoCloseable {
             }
             return true;
         });
+        services.activity().follow(load.keySet().stream().map(Source::leaderId).collect(Collectors.toSet()));
     }
 
     private @Nullable Endpoint addressOf(int broker, MetadataImage image) {

@@ -63,7 +63,12 @@ public final class ChangeBroker {
         List<MetadataRecord> records = switch (request.getAction()) {
             case DRAIN -> removed ? List.of() : become(id, mode, mode.withState(BrokerMode.State.DRAINING));
             case UNDRAIN ->
-                become(id, mode, mode.withState(BrokerMode.State.ACTIVE).withLostDirectory(0));
+                become(
+                        id,
+                        mode,
+                        mode.withState(BrokerMode.State.ACTIVE)
+                                .withLostDirectory(0)
+                                .withUnreachable(false));
             case REMOVE -> {
                 requireEmpty(image, id);
                 // The process of a removed broker ends, and its vote with it.

@@ -12,8 +12,8 @@ import io.moldau.metadata.record.MetadataRecord;
 import java.util.ArrayList;
 import java.util.Map;
 
-/// Moves leadership away from brokers that are draining, slow or about to stop, where another in-sync replica
-/// can take it.
+/// Moves leadership away from brokers that are draining, slow, unreachable or about to stop, where another
+/// in-sync replica can take it.
 public record VacateBrokers(ControllerSettings settings) {
 
     public static boolean isNeeded(MetadataImage image) {

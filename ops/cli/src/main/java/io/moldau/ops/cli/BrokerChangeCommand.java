@@ -93,7 +93,7 @@ abstract class BrokerChangeCommand extends ClusterCommand {
                 "Lets a draining or removed broker take replicas again, and waits until none is moving away from it.",
                 "",
                 "Replicas that have moved stay where they are, unless the balancer moves some back.",
-                "The command also ends the mode lost_directory."
+                "The command also ends the modes lost_directory and unreachable."
             },
             footer = {"", "Examples:", "  moldau brokers undrain 4"})
     static final class Undo extends BrokerChangeCommand {

@@ -169,7 +169,7 @@ final class ReplicaCatalog {
 
     static final MetricDefinition BROKER_MODE = gauge(
             "moldau_broker_mode",
-            "1 for each mode that a node is in: draining, removed, maintenance, slow or lost_directory. From the active controller.",
+            "1 for each mode that a node is in: draining, removed, maintenance, slow, lost_directory or unreachable. From the active controller.",
             "broker",
             "mode");
     static final MetricDefinition METADATA_COPY_OUTDATED = gauge(

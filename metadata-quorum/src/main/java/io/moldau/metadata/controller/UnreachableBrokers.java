@@ -1,0 +1,92 @@
+package io.moldau.metadata.controller;
+
+import io.moldau.metadata.image.BrokerMode;
+import io.moldau.metadata.image.ClusterImage;
+import io.moldau.metadata.message.ReportSilenceRequest;
+import io.moldau.metadata.record.MetadataRecord;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/// Decides which brokers get the mode `unreachable`: they send heartbeats and may fetch, but accept no connections.
+///
+/// That takes two witnesses: a follower that gets no response, and a failed connection of this controller. The
+/// controller trusts its own only if it connects to that follower and to at least half of the brokers, which also
+/// bounds
+/// how many are marked. The mode fences nothing and shrinks no ISR; it only moves leadership to in-sync replicas, and
+/// ends with the first accepted connection.
+///
+/// Pure: the caller makes the connections. Owned by the controller's thread. It holds one report for each broker.
+final class UnreachableBrokers {
+
+    /// Followers repeat their reports four times a second.
+    private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private record Report(List<Integer> leaders, long nanos) {}
+
+    private final Map<Integer, Report> reports = new HashMap<>();
+    private boolean probing;
+    private boolean pausing;
+    private long probedNanos;
+
+    /// @param request of a registered broker
+    void add(ReportSilenceRequest request, long nowNanos) {
+        reports.put(request.getBrokerId(), new Report(request.getUnresponsiveLeadersList(), nowNanos));
+    }
+
+    /// Whether to connect to all active brokers now. The round must be ended by [#probed].
+    boolean beginRound(ClusterImage cluster, long nowNanos) {
+        dropOldReports(nowNanos);
+        if (probing || (pausing && nowNanos - probedNanos < ROUND_NANOS)) {
+            return false;
+        }
+        probing = reports.values().stream().flatMap(it -> it.leaders().stream()).anyMatch(cluster::isActive)
+                || cluster.modeMap().entrySet().stream()
+                        .anyMatch(it -> it.getValue().unreachable()
+                                && (cluster.isActive(it.getKey()) || cluster.broker(it.getKey()) == null));
+        return probing;
+    }
+
+    void probed(long nowNanos) {
+        probing = false;
+        pausing = true;
+        probedNanos = nowNanos;
+    }
+
+    /// The changes of modes after a round.
+    ///
+    /// @param accepted by broker id, whether it accepted the connection
+    List<MetadataRecord> plan(ClusterImage cluster, Map<Integer, Boolean> accepted, long nowNanos) {
+        dropOldReports(nowNanos);
+        var records = new ArrayList<MetadataRecord>();
+        cluster.modeMap().forEach((id, mode) -> {
+            if (mode.unreachable() && (accepted.getOrDefault(id, false) || cluster.broker(id) == null)) {
+                records.add(mode.withUnreachable(false).toRecord(id));
+            }
+        });
+        if (2 * accepted.values().stream().filter(it -> it).count() < accepted.size()) {
+            return records;
+        }
+        accepted.forEach((id, reached) -> {
+            BrokerMode mode = cluster.mode(id);
+            if (!reached && !mode.unreachable() && cluster.isActive(id) && isReported(id, accepted)) {
+                records.add(mode.withUnreachable(true).toRecord(id));
+            }
+        });
+        return records;
+    }
+
+    private boolean isReported(int leader, Map<Integer, Boolean> accepted) {
+        return reports.entrySet().stream()
+                .anyMatch(it -> accepted.getOrDefault(it.getKey(), false)
+                        && it.getValue().leaders().contains(leader));
+    }
+
+    private void dropOldReports(long nowNanos) {
+        reports.values().removeIf(report -> nowNanos - report.nanos() > FRESH_NANOS);
+    }
+}

@@ -1,0 +1,85 @@
+package io.moldau.metadata.controller;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.message.ReportSilenceRequest;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/// Brokers 0 to 3.
+class UnreachableBrokersTest {
+    private final UnreachableBrokers brokers = new UnreachableBrokers();
+    private MetadataImage image = TestImages.withBrokers(4);
+    private long nowNanos;
+
+    @Test
+    void withoutAReportNothingIsProbed() {
+        assertThat(brokers.beginRound(image.cluster(), nowNanos)).isFalse();
+    }
+
+    @Test
+    void aFollowerAloneMarksNobody() {
+        report(1, 0);
+
+        assertThat(round(0, 1, 2, 3)).isEmpty();
+    }
+
+    @Test
+    void ofTwoThatTheControllerMissesOnlyTheReportedOneIsMarked() {
+        report(1, 0);
+
+        assertThat(round(1, 2)).containsExactly(0);
+    }
+
+    @Test
+    void aFollowerThatIsUnreachableItselfIsNoWitness() {
+        report(1, 0);
+
+        assertThat(round(2, 3)).isEmpty();
+    }
+
+    @Test
+    void aControllerThatReachesFewBrokersSuspectsItself() {
+        report(1, 0, 2, 3);
+
+        assertThat(round(1)).isEmpty();
+    }
+
+    @Test
+    void aRackIsMarkedUntilEachBrokerAccepts() {
+        report(1, 2, 3);
+        assertThat(round(0, 1)).containsExactly(2, 3);
+
+        // They lead nothing now, so no follower reports them.
+        assertThat(round(0, 1)).containsExactly(2, 3);
+        assertThat(round(3)).containsExactly(2);
+        assertThat(round(0, 1, 2, 3)).isEmpty();
+        assertThat(brokers.beginRound(image.cluster(), nowNanos)).isFalse();
+    }
+
+    private void report(int follower, Integer... leaders) {
+        brokers.add(
+                ReportSilenceRequest.newBuilder()
+                        .setBrokerId(follower)
+                        .addAllUnresponsiveLeaders(List.of(leaders))
+                        .build(),
+                nowNanos);
+    }
+
+    /// @return the brokers that are marked afterwards
+    private List<Integer> round(Integer... reached) {
+        assertThat(brokers.beginRound(image.cluster(), nowNanos)).isTrue();
+        var accepted = new TreeMap<Integer, Boolean>();
+        IntStream.range(0, 4).forEach(id -> accepted.put(id, List.of(reached).contains(id)));
+        brokers.probed(nowNanos);
+        image = TestImages.apply(image, brokers.plan(image.cluster(), accepted, nowNanos));
+        nowNanos += TimeUnit.SECONDS.toNanos(2);
+        return accepted.keySet().stream()
+                .filter(id -> image.cluster().mode(id).unreachable())
+                .toList();
+    }
+}
