@@ -743,8 +743,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} reports that the cluster lacks a current backup"
-          description: "Backups fail, do not start, or take too long. `moldau doctor` says which, and `moldau backup status` has the cause of a failure."
+          summary: "{{ $labels.instance }} reports that backups or a restore have stalled"
+          description: "Backups fail, are incomplete, do not start, or take too long, or a restore cannot go on. `moldau doctor` says which, and `moldau backup status` has the cause of a failure."
           runbook_url: "ops/docs/operations.md#moldaubackupstalled"
       - alert: MoldauRestoreUnfinished
         expr: "moldau_backup_restore_unfinished > 0"

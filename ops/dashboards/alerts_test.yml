@@ -1778,8 +1778,8 @@ tests:
               kind: "backup_stalled"
               instance: "a:9644"
             exp_annotations:
-              summary: "a:9644 reports that the cluster lacks a current backup"
-              description: "Backups fail, do not start, or take too long. `moldau doctor` says which, and `moldau backup status` has the cause of a failure."
+              summary: "a:9644 reports that backups or a restore have stalled"
+              description: "Backups fail, are incomplete, do not start, or take too long, or a restore cannot go on. `moldau doctor` says which, and `moldau backup status` has the cause of a failure."
               runbook_url: "ops/docs/operations.md#moldaubackupstalled"
   - interval: 30s
     name: MoldauRestoreUnfinished

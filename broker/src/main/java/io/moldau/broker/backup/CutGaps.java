@@ -109,8 +109,16 @@ public record CutGaps(long timeMs, List<String> overtaken, List<Stale> stale) {
         return stale.stream().anyMatch(it -> it.topic().equals(topic));
     }
 
+    /// A sentence on the topics that a cut leaves out on purpose, which are no gaps; empty if there are none.
+    public static String exclusions(SavedCut cut) {
+        return cut.getExcludedTopicsCount() == 0
+                ? ""
+                : "By moldau.backup.exclude, the cut of " + Instant.ofEpochMilli(cut.getTimeMs()) + " lacks "
+                        + some(cut.getExcludedTopicsList()) + ".";
+    }
+
     /// The first names, and the count of the others.
-    public static String some(List<String> names) {
+    private static String some(List<String> names) {
         int named = Math.min(names.size(), MAX_NAMED);
         return String.join(", ", names.subList(0, named))
                 + (named < names.size() ? " and " + (names.size() - named) + " more" : "");

@@ -425,6 +425,9 @@ public final class BackupRun {
         }
         SavedCut.Builder saved =
                 cut.metadata().setTimeMs(nameMs).setFull(state.getFull()).setCopiedBytes(copiedBytes);
+        if (context.level().isAtLeast(MoldauVersion.LEVEL_13)) {
+            saved.addAllExcludedTopics(cut.scope.excluded().stream().sorted().toList());
+        }
         Map<Target, Long> missed = new LinkedHashMap<>();
         Map<Key, Target> partitions = new LinkedHashMap<>();
         cut.scope.partitions().forEach(partition -> partitions.put(partition.key(), partition));

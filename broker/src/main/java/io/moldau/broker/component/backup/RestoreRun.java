@@ -66,7 +66,7 @@ public record RestoreRun(BackupContext context, RestoreRecord state) {
             return List.of(AdvanceRestoreRequest.newBuilder()
                     .setCut(name.path())
                     .setCutMs(name.timeMs())
-                    .setWarning(context.level().isAtLeast(MoldauVersion.LEVEL_13) ? warning(gaps) : "")
+                    .setWarning(context.level().isAtLeast(MoldauVersion.LEVEL_13) ? warning(gaps, found) : "")
                     .setNextProducerId(found.getNextProducerId()));
         }
         SavedCut cut = read(context, state);
@@ -105,8 +105,9 @@ public record RestoreRun(BackupContext context, RestoreRecord state) {
         }
     }
 
-    private static String warning(CutGaps gaps) {
-        return gaps.isEmpty() ? "" : gaps.describe() + " " + gaps.consequences();
+    private static String warning(CutGaps gaps, SavedCut cut) {
+        String incomplete = gaps.isEmpty() ? "" : gaps.describe() + " " + gaps.consequences();
+        return (incomplete + " " + CutGaps.exclusions(cut)).strip();
     }
 
     /// A restore cannot be cancelled, so only the operator may choose between missing records and an older cut.

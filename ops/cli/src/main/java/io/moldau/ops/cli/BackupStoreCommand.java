@@ -131,7 +131,15 @@ abstract class BackupStoreCommand implements Callable<Integer> {
         void run(BackupStore store) throws StoreException {
             List<CutName> all = cuts(store);
             var table = new TextTable(
-                    "TIME", "SOURCE", "TOPICS", "PARTITIONS", "LOCAL SIZE", "ADDED", "MISSED OFFSETS", "STATE");
+                    "TIME",
+                    "SOURCE",
+                    "TOPICS",
+                    "EXCLUDED",
+                    "PARTITIONS",
+                    "LOCAL SIZE",
+                    "ADDED",
+                    "MISSED OFFSETS",
+                    "STATE");
             var values = new ArrayList<Map<String, Object>>();
             var notes = new ArrayList<String>();
             for (CutName name : all.stream()
@@ -148,6 +156,7 @@ abstract class BackupStoreCommand implements Callable<Integer> {
                             Words.instant(name.timeMs()),
                             name.source(),
                             cut.getTopicsCount(),
+                            cut.getExcludedTopicsCount(),
                             cut.getChainsCount(),
                             Words.bytes(cut.getLogBytes()),
                             Words.bytes(cut.getCopiedBytes()),
@@ -163,13 +172,17 @@ abstract class BackupStoreCommand implements Callable<Integer> {
                     value.put(
                             "stalePartitions",
                             gaps.stale().stream().map(Listing::json).toList());
+                    value.put("excludedTopics", List.copyOf(cut.getExcludedTopicsList()));
+                    if (values.size() == 1 && cut.getExcludedTopicsCount() > 0) {
+                        notes.add(CutGaps.exclusions(cut));
+                    }
                     if (values.size() == 1 && !gaps.isEmpty()) {
                         notes.add(gaps.describe());
                         notes.addAll(gaps.details());
                     }
                 } catch (StoreException e) {
                     // One corrupt cut must not hide the others.
-                    table.row(Words.instant(name.timeMs()), name.source(), "-", "-", "-", "-", "-", "unreadable");
+                    table.row(Words.instant(name.timeMs()), name.source(), "-", "-", "-", "-", "-", "-", "unreadable");
                     value.put("problem", String.valueOf(e.getMessage()));
                     context.note(String.valueOf(e.getMessage()));
                 }

@@ -57,10 +57,12 @@ class ExclusionBackupIT {
             moldau("configs set topic broken moldau.backup.exclude=true").succeeded();
             assertThat(moldau("backup create").succeeded()).contains("Excluded by moldau.backup.exclude: broken.");
             assertThat(moldau("backup status --json").succeeded()).contains("excludedTopics", "broken");
+            assertThat(Ran.command("backup", "list", "--url", store()).succeeded())
+                    .contains("lacks broken.");
         }
         try (Node _ = start("restored");
                 Admin admin = admin()) {
-            moldau("backup restore").succeeded();
+            assertThat(moldau("backup restore").succeeded()).contains("moldau.backup.exclude", "lacks broken.");
             assertThat(admin.listTopics().names().get()).containsExactly("kept");
             Await.until(
                     "the transaction is aborted",
