@@ -362,7 +362,8 @@ final class FormatTable {
             row(LEVEL_13, "RecoveryClaim", "incarnation brokers doubted disproved"),
             // Level 13: the partitions and topics that a cut lacks
             row(LEVEL_13, "CutRequest", "skips_stalled"),
-            row(LEVEL_13, "CutResponse.Offsets", "compacting"),
+            row(LEVEL_13, "CutResponse.Offsets", "compacting cleaned_offset"),
+            row(LEVEL_13, "SavedChain", "cleaned_offset renew_ms"),
             row(LEVEL_13, "SavedStalePartition", "topic_id partition leader_epoch cause superseded"),
             row(LEVEL_13, "SavedCut", "stale excluded_topics"),
             row(LEVEL_13, "BackupRecord.Result", "stale_partitions"),

@@ -315,8 +315,13 @@ public final class BackupRun {
     }
 
     private CompletableFuture<Void> copy(CutAttempt cut, Target target, boolean compacted, Map<Key, SavedChain> into) {
+        return copy(cut, target, compacted, into, /* mayRenew= */ true);
+    }
+
+    private CompletableFuture<Void> copy(
+            CutAttempt cut, Target target, boolean compacted, Map<Key, SavedChain> into, boolean mayRenew) {
         SavedChain before = chains.get(target.key());
-        var copy = new PartitionCopy(context, this, target, before, compacted);
+        var copy = new PartitionCopy(context, this, target, before, compacted, mayRenew);
         var failure = new AtomicReference<@Nullable String>();
         return steps.repeat(() -> copy.step(cut, cutMs)
                         .exceptionally(thrown -> {
@@ -326,19 +331,30 @@ public final class BackupRun {
                         .thenComposeAsync(more -> upkeep(cut).thenApply(_ -> more), steps))
                 .thenCompose(_ -> failure.get() == null ? Steps.DONE : steps.run(copy::uploadPending))
                 .whenComplete((_, _) -> copy.discardPending())
-                .thenRun(() -> {
+                .thenCompose(_ -> {
                     String cause = failure.get();
-                    if (cause != null) {
+                    if (cause == null) {
+                        noteCopy(target, copy, into);
+                    } else if (copy.renews()) {
+                        // The chain may have intact what the log has corrupt.
+                        LOG.warn(
+                                "Erased values stay in the backup of a partition until it can be copied again reason=\"{}\"",
+                                cause);
+                        return copy(cut, target, compacted, into, /* mayRenew= */ false);
+                    } else {
                         noteFailedCopy(target, cause);
-                        return;
                     }
-                    faults.passed(Stage.COPY, target);
-                    into.put(target.key(), copy.chain());
-                    if (copy.hasGap()) {
-                        cutHasGap = true;
-                        starts.noteOvertaken(target);
-                    }
+                    return Steps.DONE;
                 });
+    }
+
+    private void noteCopy(Target target, PartitionCopy copy, Map<Key, SavedChain> into) {
+        faults.passed(Stage.COPY, target);
+        into.put(target.key(), copy.chain());
+        if (copy.hasGap()) {
+            cutHasGap = true;
+            starts.noteOvertaken(target);
+        }
     }
 
     /// Rethrows what is not the partition's fault.

@@ -12,6 +12,7 @@ import io.moldau.broker.request.NodeRequest;
 import io.moldau.broker.request.NodeRequestHandler;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.MoldauVersion;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.acl.AclOperation;
 import io.moldau.log.dir.LogCleaner;
@@ -148,6 +149,7 @@ public final class CutService implements NodeRequestHandler {
 
     private CutResponse offsets(CutRequest request, Predicate<String> topics) {
         Set<TopicPartition> compacting = request.getSkipsStalled() ? cleaner.atWork() : Set.of();
+        boolean renewsChains = node.image().features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_13);
         var response = CutResponse.newBuilder();
         for (Partition partition : partitions.onlinePartitions()) {
             int epoch = partition.leaderEpoch();
@@ -163,6 +165,8 @@ public final class CutService implements NodeRequestHandler {
                         .setLeaderEpoch(epoch)
                         .setStartOffset(start)
                         .setEndOffset(end)
+                        .setCleanedOffset(
+                                renewsChains ? Math.max(0, partition.log().cleanedUpTo()) : 0)
                         .setCompacting(compacting.contains(partition.topicPartition()))
                         .setLogBytes(partition.log().view().sizeInBytes());
             }

@@ -56,6 +56,7 @@ final class PartitionCopy {
     private long position;
     private int lastEpoch;
     private boolean continues;
+    private boolean renews;
     private boolean outOfRange;
     private boolean needsPause;
     private boolean tombstonesDropped;
@@ -63,12 +64,14 @@ final class PartitionCopy {
     private int corruptFetches;
 
     /// @param compacted whether compaction is paused for this copy
+    /// @param mayRenew false after a [ChainRenewal] has failed
     PartitionCopy(
             BackupContext context,
             BackupRun run,
             CutAttempt.Target target,
             @Nullable SavedChain before,
-            boolean compacted) {
+            boolean compacted,
+            boolean mayRenew) {
         this.context = context;
         this.pending = new PendingPiece(context.memory());
         this.run = run;
@@ -94,6 +97,14 @@ final class PartitionCopy {
             position = before.getEndOffset();
             lastEpoch = before.getLastEpoch();
             continues = true;
+            if (compacted && ChainRenewal.isDue(before, cut, context.nowMs())) {
+                renews = mayRenew;
+                if (renews) {
+                    beginAgain();
+                } else {
+                    ChainRenewal.postpone(chain, context.nowMs());
+                }
+            }
         }
     }
 
@@ -108,6 +119,14 @@ final class PartitionCopy {
                 .setEndOffset(position)
                 .setLastEpoch(-1)
                 .setLeaderEpoch(cut.getLeaderEpoch());
+        if (compacted && context.level().isAtLeast(MoldauVersion.LEVEL_13)) {
+            ChainRenewal.begin(chain, cut, context.nowMs());
+        }
+    }
+
+    /// Whether this copy replaces a chain that could be continued.
+    boolean renews() {
+        return renews;
     }
 
     /// Frees what was fetched and not uploaded.

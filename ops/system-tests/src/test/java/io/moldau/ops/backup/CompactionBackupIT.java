@@ -3,15 +3,23 @@ package io.moldau.ops.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.NodeServices;
+import io.moldau.broker.backup.BackupStore;
+import io.moldau.broker.backup.CutName;
+import io.moldau.broker.config.ConfiguredStores;
 import io.moldau.broker.config.NodeConfig;
+import io.moldau.broker.store.RealStores;
 import io.moldau.common.FaultHandler;
+import io.moldau.log.storage.NioLogStorage;
+import io.moldau.metadata.message.SavedCut;
 import io.moldau.ops.AdministeredNode;
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.node.Ran;
 import io.moldau.testing.Await;
+import io.moldau.testing.LiveFiles;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -19,6 +27,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -37,6 +46,8 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Backups of logs that are compacted meanwhile, or were compacted earlier.
 @RunsIn(Part.BACKUP)
@@ -151,6 +162,75 @@ class CompactionBackupIT {
             assertThat(logContains("restored", "t", "kept")).isTrue();
             assertThat(logContains("restored", "t", "purged")).isFalse();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anErasedValueLeavesTheStoreAfterADayUnlessTheLogIsCorrupt(boolean corrupt) throws Exception {
+        try (var _ = start("original");
+                var producer = producer()) {
+            moldau("topics create t --config cleanup.policy=compact --config min.compaction.lag.ms=3600000");
+            producer.send(new ProducerRecord<>("t", "stays", "untouched".repeat(100)))
+                    .get();
+            producer.send(new ProducerRecord<>("t", "key", "personal")).get();
+            producer.send(new ProducerRecord<>("t", "key", "anonymous")).get();
+            backup("create");
+            moldau("configs set topic t min.compaction.lag.ms=0");
+            // With new keys, so that compaction removes no record that the chain lacks.
+            Await.until("compaction removes the value", Duration.ofSeconds(60), () -> {
+                producer.send(new ProducerRecord<>("t", "key-" + committed.incrementAndGet(), ""))
+                        .get();
+                return !logContains("original", "t", "personal");
+            });
+            moldau("configs set topic t min.compaction.lag.ms=3600000");
+            backup("create");
+            assertThat(storeContainsAfterPrune("personal")).isTrue();
+            if (corrupt) {
+                try (var file = new RandomAccessFile(
+                        folder.resolve("original/t-0/00000000000000000000.log").toFile(), "rw")) {
+                    file.seek(500);
+                    file.writeLong(-1);
+                }
+            }
+
+            letADayPass();
+            backup("create");
+
+            assertThat(storeContainsAfterPrune("personal")).isEqualTo(corrupt);
+            assertThat(storeContainsAfterPrune("untouched")).isTrue();
+            assertThat(moldau("backup create")).contains("added 0 B");
+        }
+    }
+
+    private void letADayPass() throws Exception {
+        var config = NodeConfig.fromProperties(Map.of("moldau.backup.url", "file:" + folder.resolve("backups")));
+        try (var objects = new RealStores(new NioLogStorage(), new SplittableRandom(1))
+                .open(ConfiguredStores.backup(config).orElseThrow())) {
+            var store = new BackupStore(objects);
+            CutName newest = store.cuts().getFirst();
+            SavedCut.Builder cut = store.read(newest).toBuilder();
+            cut.getChainsBuilderList()
+                    .forEach(chain -> chain.setRenewMs(
+                            chain.getRenewMs() - Duration.ofDays(1).toMillis()));
+            store.write(BackupStore.CUTS, newest, cut.build());
+        }
+    }
+
+    private boolean storeContainsAfterPrune(String text) throws Exception {
+        Ran.command("backup", "prune", "--keep-days", "0", "--url", "file:" + folder.resolve("backups"))
+                .succeeded();
+        for (Path file : LiveFiles.walk(folder.resolve("backups"))
+                .filter(Files::isRegularFile)
+                .toList()) {
+            if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(text)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private String moldau(String command) throws Exception {
+        return Ran.command((command + " -b " + servers).split(" ")).succeeded();
     }
 
     private KafkaProducer<String, String> producer() {
