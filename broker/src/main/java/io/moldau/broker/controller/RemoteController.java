@@ -158,8 +158,11 @@ final class RemoteController implements NodeToController, AutoCloseable {
         if (clientId != null) {
             forwarded.setClientId(clientId);
         }
-        // A new voter takes seconds to catch up, and every other change of the metadata would wait behind it.
-        boolean slow = api == ApiKey.ADD_RAFT_VOTER || api == ApiKey.REMOVE_RAFT_VOTER;
+        // A new voter takes seconds to catch up, and a reassignment can wait for heartbeats. Every other change of the
+        // metadata would wait behind them.
+        boolean slow = api == ApiKey.ADD_RAFT_VOTER
+                || api == ApiKey.REMOVE_RAFT_VOTER
+                || api == ApiKey.ALTER_PARTITION_REASSIGNMENTS;
         return send(
                         slow ? active.voters() : active.forwarding(),
                         NodeApi.FORWARD.key(),

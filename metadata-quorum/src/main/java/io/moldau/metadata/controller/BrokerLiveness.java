@@ -28,10 +28,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,6 +61,7 @@ final class BrokerLiveness {
     private final BrokerProcesses processes = new BrokerProcesses();
     private final SilenceReports silences = new SilenceReports();
     private final UnreachableBrokers unreachable = new UnreachableBrokers();
+    private final HeartbeatWaits waits = new HeartbeatWaits();
     private final UnheardBrokers unheard = new UnheardBrokers();
     private final ControllerReachability reachability;
     private final AtomicReference<ClusterImage> watched = new AtomicReference<>();
@@ -119,10 +123,12 @@ final class BrokerLiveness {
         crashes.clear();
         processes.clear();
         silences.clear();
+        waits.release(_ -> true);
     }
 
     void close() {
         closed = true;
+        waits.release(_ -> true);
     }
 
     BrokerProcesses processes() {
@@ -131,6 +137,7 @@ final class BrokerLiveness {
 
     /// Fences the brokers whose session has ended.
     void tick(long now) {
+        waits.release(id -> !queue.image().cluster().isUnfenced(id));
         List<BrokerHeartbeats.Expired> ended = heartbeats.expired(now);
         if (handingOver) {
             return;
@@ -203,6 +210,22 @@ final class BrokerLiveness {
     boolean isHeard(BrokerRegistration broker) {
         return heartbeats.hasValidSession(broker.id(), broker.epoch(), time.nanoseconds())
                 && heartbeats.isCaughtUp(broker.id());
+    }
+
+    /// Completes when each of the brokers has sent another heartbeat or is fenced, or this controller is not active.
+    /// Until then an unfenced broker may have been dead for most of a session. Any thread.
+    ///
+    /// @param brokers runs on the controller's thread
+    CompletableFuture<Void> whenHeardOrFenced(Function<MetadataImage, Set<Integer>> brokers) {
+        try {
+            return CompletableFuture.supplyAsync(
+                            () -> waits.add(queue.isOpen() && !closed ? brokers.apply(queue.image()) : Set.of()),
+                            loop::execute)
+                    .thenCompose(wait -> wait);
+        } catch (RejectedExecutionException e) {
+            // The queue refuses the request.
+            return CompletableFuture.completedFuture(null);
+        }
     }
 
     /// Any thread.
@@ -284,7 +307,12 @@ final class BrokerLiveness {
             public CompletableFuture<ControllerOperation<BrokerHeartbeatRequest, BrokerHeartbeatResponse>> prepare(
                     BrokerHeartbeatRequest request) {
                 // Ahead of the queue: a heartbeat that waits there may have come before the broker's connection ended.
-                queue.signal(() -> crashes.heard(request.getBrokerId(), request.getBrokerEpoch()));
+                queue.signal(() -> {
+                    crashes.heard(request.getBrokerId(), request.getBrokerEpoch());
+                    if (isUnfenced(request.getBrokerId(), request.getBrokerEpoch())) {
+                        waits.release(id -> id == request.getBrokerId());
+                    }
+                });
                 return CompletableFuture.completedFuture(this);
             }
 

@@ -2,6 +2,7 @@ package io.moldau.metadata.controller;
 
 import io.moldau.metadata.image.MetadataImage;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 
 /// How the active controller serves one kind of request.
 @FunctionalInterface
@@ -16,6 +17,22 @@ interface ControllerOperation<Q, R> {
     /// operation to queue, which can carry what it had to ask other nodes for.
     default CompletableFuture<ControllerOperation<Q, R>> prepare(Q request) {
         return CompletableFuture.completedFuture(this);
+    }
+
+    /// This operation with a check around its [#plan]. It is still prepared.
+    default ControllerOperation<Q, R> around(UnaryOperator<ControllerOperation<Q, R>> check) {
+        ControllerOperation<Q, R> inner = this;
+        return new ControllerOperation<>() {
+            @Override
+            public CompletableFuture<ControllerOperation<Q, R>> prepare(Q request) {
+                return inner.prepare(request).thenApply(check);
+            }
+
+            @Override
+            public ControllerResult<R> plan(MetadataImage image, ControllerContext context, Q request) {
+                return check.apply(inner).plan(image, context, request);
+            }
+        };
     }
 
     /// Runs on the controller's thread when the records are applied, at or below `index`. Returns the response

@@ -68,6 +68,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -249,10 +250,10 @@ public final class ControllerOperations {
     }
 
     private static <Q, R> ControllerOperation<Q, R> notWhileRestoring(ControllerOperation<Q, R> operation) {
-        return (image, context, request) -> {
+        return operation.around(inner -> (image, context, request) -> {
             RestoreCalls.refuseWhileRestoring(image);
-            return operation.plan(image, context, request);
-        };
+            return inner.plan(image, context, request);
+        });
     }
 
     private static ControllerOperation<AdvanceRestoreRequest, BackupStatusResponse> advanceRestore(ControllerParts p) {
@@ -292,7 +293,8 @@ public final class ControllerOperations {
             String name, Class<Q> type, Function<ControllerParts, ControllerOperation<Q, R>> build) {
         return row(name, type, parts -> {
             ControllerOperation<Q, R> operation = build.apply(parts);
-            return (image, context, request) -> parts.admission().admit(image, operation.plan(image, context, request));
+            return operation.around(inner ->
+                    (image, context, request) -> parts.admission().admit(image, inner.plan(image, context, request)));
         });
     }
 
@@ -334,8 +336,25 @@ public final class ControllerOperations {
     private static ControllerOperation<AlterPartitionReassignmentsRequestData, AlterPartitionReassignmentsResponseData>
             reassign(ControllerParts p) {
         var reassign = new AlterPartitionReassignments(p.settings());
-        return (image, _, request) -> ManualPlacements.markReassigned(
-                image, reassign.plan(image, request), p.time().milliseconds());
+        return new ControllerOperation<>() {
+            /// Removed replicas are deleted, so the brokers of the remaining ones must have outlived the request.
+            @Override
+            public CompletableFuture<
+                            ControllerOperation<
+                                    AlterPartitionReassignmentsRequestData, AlterPartitionReassignmentsResponseData>>
+                    prepare(AlterPartitionReassignmentsRequestData request) {
+                return p.liveness()
+                        .whenHeardOrFenced(image -> reassign.reliedOn(image, request))
+                        .thenApply(_ -> this);
+            }
+
+            @Override
+            public ControllerResult<AlterPartitionReassignmentsResponseData> plan(
+                    MetadataImage image, ControllerContext context, AlterPartitionReassignmentsRequestData request) {
+                return ManualPlacements.markReassigned(
+                        image, reassign.plan(image, request), p.time().milliseconds());
+            }
+        };
     }
 
     private static ControllerOperation<CreateDelegationTokenRequestData, CreateDelegationTokenResponseData> createToken(

@@ -262,9 +262,11 @@ final class BalancedCluster {
                 DrainStatusRequest.newBuilder().setBrokerId(brokerId).build());
     }
 
+    /// Time passes if the controller waits for heartbeats.
     Message forward(Message request) {
         var response = active().forward(context(), request);
         settle();
+        runUntil("a response", 20, response::isDone);
         return response.join();
     }
 

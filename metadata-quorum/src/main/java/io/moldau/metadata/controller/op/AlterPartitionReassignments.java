@@ -11,6 +11,8 @@ import io.moldau.metadata.partition.PartitionChange;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.partition.PartitionRules;
 import io.moldau.metadata.record.MetadataRecord;
+import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.metadata.record.PartitionChangeRecord;
 import io.moldau.wire.message.AlterPartitionReassignmentsRequestData;
 import io.moldau.wire.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
 import io.moldau.wire.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
@@ -20,8 +22,10 @@ import io.moldau.wire.message.AlterPartitionReassignmentsResponseData.Reassignab
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Moves replicas to other brokers, or calls a move off (KIP-455). Each partition succeeds or fails by itself.
@@ -76,6 +80,21 @@ public final class AlterPartitionReassignments {
                         .setAllowReplicationFactorChange(request.allowReplicationFactorChange())
                         .setErrorMessage(null)
                         .setResponses(topics));
+    }
+
+    /// The unfenced brokers that keep the records of the replicas which the request would remove at once.
+    public Set<Integer> reliedOn(MetadataImage image, AlterPartitionReassignmentsRequestData request) {
+        var brokers = new TreeSet<Integer>();
+        for (MetadataRecord record : plan(image, request).records()) {
+            PartitionChangeRecord change = record.getPartitionChange();
+            PartitionRegistration before = Objects.requireNonNull(
+                    image.topics().partition(MetadataRecords.uuid(change.getTopicId()), change.getPartitionId()));
+            PartitionRegistration after = before.merge(change);
+            if (!after.replicas().containsAll(before.replicas())) {
+                after.isr().stream().filter(image.cluster()::isUnfenced).forEach(brokers::add);
+            }
+        }
+        return brokers;
     }
 
     /// The response repeats the name for each partition.
