@@ -131,6 +131,7 @@ public final class Admission implements AutoCloseable {
     private final long startNanos;
 
     private volatile @Nullable Member member;
+    private volatile Supplier<MetadataImage> image = () -> MetadataImage.EMPTY;
     /// Whether the next tick is far away. Who clears it starts another series of ticks.
     private final AtomicBoolean resting = new AtomicBoolean();
 
@@ -151,7 +152,7 @@ public final class Admission implements AutoCloseable {
         this.standing = new Standing(firstPhase(settings, files, hadLog));
         this.ownStatus = new OwnStatus(settings, time, hadLog);
         this.adoption = new Adoption(settings.directory(), files);
-        this.succession = new Succession(settings.directory(), files, hazards, startNanos);
+        this.succession = new Succession(settings.directory(), files, () -> image.get(), hazards, startNanos);
         AdoptedCopy copy = adoption.copy();
         this.wasKafkaVoter = copy != null && copy.voters().contains(settings.nodeId());
         if (copy != null) {
@@ -228,7 +229,10 @@ public final class Admission implements AutoCloseable {
                 openRequests.release();
                 MemberState state = memberState();
                 if (state != null) {
-                    secondCluster.addressed(state.voters(), time.nanoseconds());
+                    MetadataImage applied = image.get();
+                    boolean hasTopics = !applied.topics().topics().isEmpty()
+                            || !applied.trash().isEmpty();
+                    secondCluster.addressed(state.voters(), hasTopics, time.nanoseconds());
                 }
             });
         }
@@ -286,7 +290,7 @@ public final class Admission implements AutoCloseable {
 
     /// [#attach(Member)] with the applied metadata.
     public void attach(Member started, Supplier<MetadataImage> applied) {
-        succession.attach(applied);
+        image = applied;
         attach(started);
     }
 

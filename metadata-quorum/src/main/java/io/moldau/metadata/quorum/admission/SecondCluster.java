@@ -9,7 +9,8 @@ import java.util.concurrent.TimeUnit;
 ///
 /// A node without settings founds a cluster without listening first, also if others had joined it before it lost its
 /// disk. Their clients would then write to the new cluster. The other voters' messages arrive as the node starts, and
-/// end it. Later they only raise a hazard: a stray controller must not stop a cluster that is in use.
+/// end it. If they arrive later they end it only while it has no topic, and otherwise raise a hazard: a stray
+/// controller must not stop a cluster that is in use.
 ///
 /// Owned by the admission's thread.
 final class SecondCluster {
@@ -35,15 +36,17 @@ final class SecondCluster {
     /// A voter of another cluster has sent a message for this node's id.
     ///
     /// @param voters of this node's cluster
-    void addressed(int voters, long nowNanos) {
+    /// @param hasTopics whether that has any, also in the trash
+    void addressed(int voters, boolean hasTopics, long nowNanos) {
         if (voters != 1 || refused) {
             return;
         }
         addressedNanos = nowNanos;
         raised = true;
         hazards.raise(Hazard.FOREIGN_CONTROLLER, SUBJECT, text());
+        boolean inUse = hasTopics && nowNanos - startNanos >= STARTING_NANOS;
         // Any other controller has listened or asked before it founded its cluster.
-        if (settings.listenMs() == 0 && settings.listed().isEmpty() && nowNanos - startNanos < STARTING_NANOS) {
+        if (settings.listenMs() == 0 && settings.listed().isEmpty() && !inUse) {
             refused = true;
             faults.handle("looking for another cluster at this address", new Refusal(text()));
         }

@@ -46,13 +46,15 @@ final class Succession {
     private final Hazards hazards;
     private final Path directory;
     private final RecoveryClaims claims = new RecoveryClaims();
-    private volatile Supplier<MetadataImage> image = () -> MetadataImage.EMPTY;
+    private final Supplier<MetadataImage> image;
     private volatile Uuid incarnation = Uuid.ZERO;
     private volatile boolean superseded;
     private long notifiedNanos;
     private long rivalHeardNanos;
 
-    Succession(Path directory, AdmissionFiles files, Hazards hazards, long nowNanos) throws IOException {
+    Succession(Path directory, AdmissionFiles files, Supplier<MetadataImage> image, Hazards hazards, long nowNanos)
+            throws IOException {
+        this.image = image;
         this.directory = directory;
         this.files = files;
         this.hazards = hazards;
@@ -61,10 +63,6 @@ final class Succession {
         if (files.isSuperseded()) {
             fence();
         }
-    }
-
-    void attach(Supplier<MetadataImage> applied) {
-        image = applied;
     }
 
     boolean isSuperseded() {

@@ -18,15 +18,22 @@ class SecondClusterTest {
 
     @Test
     void aVoterAmongOthersIgnoresAnotherCluster() {
-        check.addressed(3, 0);
+        check.addressed(3, false, 0);
 
         assertThat(faults.faults()).isEmpty();
         assertThat(hazards.all()).isEmpty();
     }
 
     @Test
+    void aNodeWithoutTopicsEndsHoweverLateItIsReached() {
+        check.addressed(1, false, TimeUnit.HOURS.toNanos(1));
+
+        assertThat(faults.faults()).hasSize(1);
+    }
+
+    @Test
     void aNodeThatIsInUseKeepsRunningWithAHazard() {
-        check.addressed(1, TimeUnit.SECONDS.toNanos(100));
+        check.addressed(1, true, TimeUnit.SECONDS.toNanos(100));
         check.poll(TimeUnit.SECONDS.toNanos(110));
 
         assertThat(faults.faults()).isEmpty();
