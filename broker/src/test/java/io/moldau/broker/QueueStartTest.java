@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -66,6 +67,31 @@ class QueueStartTest {
             assertThat(figures(it).delayed()).isEqualTo(delayed);
             it.send(JOBS, "newer");
             it.assertDelivers(JOBS, List.of("newer"));
+        }
+    }
+
+    @Test
+    void theStartOfANewPlainGroupIsFsynced() throws Exception {
+        try (var it = new QueueCluster(directory, 1)) {
+            it.create(JOBS, List.of(1), Map.of());
+            it.send(JOBS, "before the group");
+
+            try (var worker = it.worker(JOBS)) {
+                Await.until(
+                        "the fsync",
+                        Duration.ofSeconds(30),
+                        () -> {
+                            assertThat(worker.poll(Duration.ofMillis(50))).isEmpty();
+                            return IntStream.range(0, 3)
+                                    .mapToObj(i -> it.nodes
+                                            .node(1)
+                                            .logDirs()
+                                            .get(new TopicPartition("__share_group_state", i)))
+                                    // The first record initializes the state, without a start offset.
+                                    .anyMatch(log -> log != null && log.flushedUpTo() >= 2);
+                        },
+                        () -> "");
+            }
         }
     }
 

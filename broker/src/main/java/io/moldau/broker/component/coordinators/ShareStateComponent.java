@@ -19,10 +19,13 @@ import io.moldau.broker.peer.PeerBrokerRequests;
 import io.moldau.broker.request.RequestRouter;
 import io.moldau.common.ApiException;
 import io.moldau.common.TopicPartition;
+import io.moldau.log.storage.StorageException;
 import io.moldau.wire.protocol.Message;
 import io.moldau.wire.record.Compression;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +47,7 @@ public final class ShareStateComponent implements Component {
     private final PartitionCoordinatorLog log;
     private final ShareCoordinator coordinator;
     private final CoordinatedShareState state;
+    private final Set<Integer> awaitingFsync = ConcurrentHashMap.newKeySet();
 
     public ShareStateComponent(NodeContext node, CoordinatorBase base) {
         this.config = node.config();
@@ -78,8 +82,29 @@ public final class ShareStateComponent implements Component {
                         config.get(ShareCoordinatorKeys.WRITE_TIMEOUT_MS)),
                 node::image,
                 (partition, offset) -> node.background().execute(() -> prune(partition, offset)),
+                this::fsyncSoon,
                 config.get(ShareCoordinatorKeys.STATE_TOPIC_NUM_PARTITIONS),
                 base.memories().shareStates);
+    }
+
+    /// A group that begins in many partitions must not take all background threads.
+    private void fsyncSoon(int partition) {
+        if (awaitingFsync.add(partition)) {
+            node.background().execute(() -> fsync(partition));
+        }
+    }
+
+    private void fsync(int partition) {
+        awaitingFsync.remove(partition);
+        try {
+            log.fsync(new TopicPartition(ShareStateTopic.NAME, partition));
+        } catch (ApiException | StorageException e) {
+            LOG.info(
+                    "Cannot fsync the start of a share group partition={}-{} error={}",
+                    ShareStateTopic.NAME,
+                    partition,
+                    e.getMessage());
+        }
     }
 
     private void prune(int partition, long offset) {

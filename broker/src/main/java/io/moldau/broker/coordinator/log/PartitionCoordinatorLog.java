@@ -78,6 +78,17 @@ public final class PartitionCoordinatorLog implements CoordinatorLog {
         partitions.online(id).deleteRecordsBefore(offset);
     }
 
+    /// Fsyncs this node's replica. Blocks for the disk.
+    ///
+    /// @throws ApiException if it has none online
+    /// @throws io.moldau.log.storage.StorageException if the disk fails
+    public void fsync(TopicPartition id) {
+        var log = partitions.online(id).log();
+        if (log.flushedUpTo() < log.logEndOffset()) {
+            log.flushRecords();
+        }
+    }
+
     @Override
     public void append(TopicPartition id, int leaderEpoch, ByteBuffer batch, AppendListener listener) {
         append(id, leaderEpoch, batch, TransactionTerms.NONE, listener);

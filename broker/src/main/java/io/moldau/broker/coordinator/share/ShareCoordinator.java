@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -52,14 +53,16 @@ public final class ShareCoordinator implements AutoCloseable {
             Supplier<MetadataImage> image,
             Pruner pruner,
             int defaultPartitions) {
-        this(config, services, image, pruner, defaultPartitions, CoordinatorMemory.unlimited());
+        this(config, services, image, pruner, _ -> {}, defaultPartitions, CoordinatorMemory.unlimited());
     }
 
+    /// @param fsync of a partition of [ShareStateTopic#NAME]; called inside a shard, so it must hand the work on
     public ShareCoordinator(
             ShareCoordinatorConfig config,
             CoordinatorRuntime.Services services,
             Supplier<MetadataImage> image,
             Pruner pruner,
+            IntConsumer fsync,
             int defaultPartitions,
             CoordinatorMemory memory) {
         this.image = image;
@@ -71,6 +74,7 @@ public final class ShareCoordinator implements AutoCloseable {
                         config,
                         (topicId, index) -> image.get().liveOrTrashed(topicId, index) != null,
                         offset -> pruner.deleteBefore(partition, offset),
+                        () -> fsync.accept(partition),
                         memory),
                 services);
     }

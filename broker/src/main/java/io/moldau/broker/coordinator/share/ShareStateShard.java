@@ -60,6 +60,7 @@ final class ShareStateShard implements CoordinatorShard {
     private final ShareCoordinatorConfig config;
     private final Partitions partitions;
     private final LongConsumer prune;
+    private final Runnable fsync;
     private final Timeline timeline = new Timeline();
     private final TimelineMap<SharePartitionKey, ShareState> states;
     private final ShardMemory memory;
@@ -70,11 +71,17 @@ final class ShareStateShard implements CoordinatorShard {
 
     /// @param prune is told below which offset the log is not needed
     ShareStateShard(ShareCoordinatorConfig config, Partitions partitions, LongConsumer prune) {
-        this(config, partitions, prune, CoordinatorMemory.unlimited());
+        this(config, partitions, prune, () -> {}, CoordinatorMemory.unlimited());
     }
 
+    /// @param fsync has the log fsynced soon
     ShareStateShard(
-            ShareCoordinatorConfig config, Partitions partitions, LongConsumer prune, CoordinatorMemory nodeMemory) {
+            ShareCoordinatorConfig config,
+            Partitions partitions,
+            LongConsumer prune,
+            Runnable fsync,
+            CoordinatorMemory nodeMemory) {
+        this.fsync = fsync;
         this.memory = new ShardMemory(nodeMemory);
         this.states = new TimelineMap<>(
                 timeline,
@@ -171,7 +178,12 @@ final class ShareStateShard implements CoordinatorShard {
                 nowMs,
                 nowMs,
                 0);
-        return answer(api, key, reply, api.result(key.partition(), ApiError.NONE), ShareRecords.snapshot(key, fresh));
+        return answer(
+                api,
+                key,
+                fresh.startOffset() == ShareState.NO_OFFSET ? reply : withFsync(reply),
+                api.result(key.partition(), ApiError.NONE),
+                ShareRecords.snapshot(key, fresh));
     }
 
     /// Takes down what became of records.
@@ -212,7 +224,17 @@ final class ShareStateShard implements CoordinatorShard {
         var record = terms.truncatedTo() >= 0 && QueueTag.isNewer(progress.queue(), state.queue())
                 ? snapshot(key, state.truncatedTo(terms.truncatedTo()), progress, nowMs)
                 : record(key, state, progress, nowMs);
-        return answer(api, key, reply, api.result(key.partition(), ApiError.NONE), record);
+        boolean begins = state.startOffset() == ShareState.NO_OFFSET && progress.startOffset() >= 0;
+        return answer(api, key, begins ? withFsync(reply) : reply, api.result(key.partition(), ApiError.NONE), record);
+    }
+
+    /// For the record that says where a group begins. If a power loss takes a later one, records are delivered again;
+    /// without this one, the group would begin anew at the log's end. A write that has timed out is in the log too.
+    private <A> Reply<A> withFsync(Reply<A> reply) {
+        return result -> {
+            fsync.run();
+            reply.complete(result);
+        };
     }
 
     /// Tells the state to the leader of the partition. From here on leaders of earlier epochs are fenced.
