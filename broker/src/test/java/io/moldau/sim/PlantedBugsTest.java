@@ -31,7 +31,7 @@ class PlantedBugsTest {
             Map.entry(PlantedBug.MOVE_BEFORE_FSYNC, Rebalancing.FIRST_SEED),
             Map.entry(PlantedBug.DELAYED_RECORDS_FORGOTTEN, WorkQueues.FIRST_SEED),
             Map.entry(PlantedBug.IGNORE_LEADER_EPOCH, 2L),
-            Map.entry(PlantedBug.DUE_RECORD_PASSED_IN_RESCAN, WorkQueues.FIRST_SEED + 48),
+            Map.entry(PlantedBug.DUE_RECORD_PASSED_IN_RESCAN, WorkQueues.FIRST_SEED + 72),
             Map.entry(PlantedBug.TIER_COMMIT_UNFENCED, Tiering.FIRST_SEED + 28),
             Map.entry(PlantedBug.LOCAL_DELETION_BEFORE_COMMIT, Tiering.FIRST_SEED),
             Map.entry(PlantedBug.FORGET_PARTITION_EPOCH, Ambush.LATE_SHRINK + 2),
