@@ -221,7 +221,8 @@ final class BackupCommand {
             }
             var excluded = ExcludedTopics.of(cluster);
             print(json(status, excluded), backupText(status) + excluded.text());
-            return DONE;
+            // Scripts take success to mean that every partition was copied.
+            return status.getBackup().getLast().getStalePartitions() == 0 ? DONE : Tool.REFUSED;
         }
     }
 

@@ -92,7 +92,7 @@ class ExclusionBackupIT {
                 file.seek(500);
                 file.writeLong(-1);
             }
-            assertThat(moldau("backup create").succeeded()).contains("incomplete", "Cannot copy broken-0 at offset 1");
+            assertThat(moldau("backup create").endedWith(1)).contains("incomplete", "Cannot copy broken-0 at offset 1");
             assertThat(Ran.command("backup", "list", "--url", store()).succeeded())
                     .contains("broken-0 ends at offset 1");
 

@@ -93,7 +93,7 @@ class StaleBackupIT {
         stop(3);
         stop(2);
 
-        assertThat(moldau("backup create").succeeded()).contains("incomplete", "Broker 2 does not report");
+        assertThat(moldau("backup create").endedWith(1)).contains("incomplete", "Broker 2 does not report");
         assertThat(moldau("backup create --full --json").succeeded()).containsPattern("\"stalePartitions\" ?: ?2");
         assertThat(offline("prune --keep-days 0")).contains("kept 2 cuts");
         assertThat(offline("list"))
@@ -137,7 +137,7 @@ class StaleBackupIT {
         begin("open", KEPT);
         stop(2);
 
-        moldau("backup create").succeeded();
+        moldau("backup create").endedWith(1);
         replaceCluster(1);
         assertThat(moldau("backup restore --at " + newestCutTime()).succeeded())
                 .contains("older offsets", "may be aborted");
@@ -155,9 +155,9 @@ class StaleBackupIT {
         read(LOST, 2);
         moldau("backup create").succeeded();
         stop(2);
-        moldau("backup create").succeeded();
+        moldau("backup create").endedWith(1);
         Files.write(newestCut(), new byte[20]);
-        moldau("backup create").succeeded();
+        moldau("backup create").endedWith(1);
         assertThat(offline("list")).contains("lost-0 ends at offset 2");
 
         start("original", 2);

@@ -76,7 +76,11 @@ public record Ran(int status, String output) {
 
     /// What it said, if it succeeded; else the test fails with that.
     public String succeeded() {
-        if (status != 0) {
+        return endedWith(0);
+    }
+
+    public String endedWith(int expected) {
+        if (status != expected) {
             throw new AssertionError("It ended with " + status + " and said:\n" + output);
         }
         return output;
