@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -107,7 +108,7 @@ public final class Planted {
         ((MetadataLoader) loader).entries(entries.reversed());
     }
 
-    public static long loadNothing(Object runner) {
+    public static long loadNothing(Object replay, BooleanSupplier wanted) {
         return 0L;
     }
 

@@ -124,8 +124,8 @@ enum PlantedBug {
             new Swap(
                     "io/moldau/broker/coordinator/runtime/ShardRunner",
                     "load",
-                    "io/moldau/broker/coordinator/runtime/ShardRunner",
-                    "replayLog",
+                    "io/moldau/broker/coordinator/runtime/ShardReplay",
+                    "run",
                     "loadNothing")),
     /// A coordinator that loads a group counts on from the generation before.
     GENERATION_REUSED(
