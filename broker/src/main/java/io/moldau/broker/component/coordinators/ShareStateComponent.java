@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,8 +50,12 @@ public final class ShareStateComponent implements Component {
     private final CoordinatedShareState state;
     private final Set<Integer> awaitingFsync = ConcurrentHashMap.newKeySet();
 
+    /// Of its own, because fsyncs that hang would take all background threads.
+    private final Executor fsyncThread;
+
     public ShareStateComponent(NodeContext node, CoordinatorBase base) {
         this.config = node.config();
+        this.fsyncThread = node.tasks().pool("share-fsync", 1);
         this.node = node;
         this.log = new PartitionCoordinatorLog(base.partitions());
         this.coordinator = node.closings().opened("share coordinator", makeCoordinator(base));
@@ -87,10 +92,9 @@ public final class ShareStateComponent implements Component {
                 base.memories().shareStates);
     }
 
-    /// A group that begins in many partitions must not take all background threads.
     private void fsyncSoon(int partition) {
         if (awaitingFsync.add(partition)) {
-            node.background().execute(() -> fsync(partition));
+            fsyncThread.execute(() -> fsync(partition));
         }
     }
 
