@@ -359,7 +359,7 @@ final class FormatTable {
             row(LEVEL_13, "BrokerModeRecord", "unreachable"),
             // Level 13: the brokers of a recovered quorum, which distinguish it from a rehearsal
             row(LEVEL_13, "ControllerStatus", "claims"),
-            row(LEVEL_13, "RecoveryClaim", "incarnation brokers doubted disproved"),
+            row(LEVEL_13, "RecoveryClaim", "incarnation brokers doubted disproved directories identified"),
             // Level 13: the partitions and topics that a cut lacks
             row(LEVEL_13, "CutRequest", "skips_stalled"),
             row(LEVEL_13, "CutResponse.Offsets", "compacting cleaned_offset"),

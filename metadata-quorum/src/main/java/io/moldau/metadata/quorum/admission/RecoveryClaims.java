@@ -48,6 +48,7 @@ final class RecoveryClaims {
     private static final class Claim {
         /// When this controller learned of each.
         private final Map<Integer, Long> brokerNanos = new TreeMap<>();
+        private boolean identified;
         private boolean disproved;
     }
 
@@ -64,9 +65,32 @@ final class RecoveryClaims {
         }
     }
 
+    /// For brokers that are known by their directories. Earlier evidence by id alone may concern their replacements.
+    void addIdentified(Uuid recovered, Collection<Integer> brokers, boolean disproved, long nowNanos) {
+        if (!brokers.isEmpty() && !isIdentified(recovered)) {
+            claims.remove(recovered);
+        }
+        merge(recovered, brokers, disproved, nowNanos);
+        if (!brokers.isEmpty() && claims.get(recovered) instanceof Claim claim) {
+            claim.identified = true;
+        }
+    }
+
+    private boolean isIdentified(Uuid recovered) {
+        return claims.get(recovered) instanceof Claim claim && claim.identified;
+    }
+
+    /// For brokers that are known by id alone.
+    ///
     /// @param brokers of this cluster, which have joined the recovered quorum
     /// @param disproved whether another voter has the proof
     void add(Uuid recovered, Collection<Integer> brokers, boolean disproved, long nowNanos) {
+        if (!isIdentified(recovered)) {
+            merge(recovered, brokers, disproved, nowNanos);
+        }
+    }
+
+    private void merge(Uuid recovered, Collection<Integer> brokers, boolean disproved, long nowNanos) {
         if (!claims.containsKey(recovered) && (brokers.isEmpty() || !makeSpace())) {
             return;
         }
@@ -122,6 +146,7 @@ final class RecoveryClaims {
                 .map(it -> RecoveryClaim.newBuilder()
                         .setIncarnation(MetadataRecords.id(it.getKey()))
                         .addAllBrokers(it.getValue().brokerNanos.keySet())
+                        .setIdentified(it.getValue().identified)
                         .setDoubted(isDoubted(it.getValue(), nowNanos))
                         .setDisproved(isDisproved(it.getValue()))
                         .build())

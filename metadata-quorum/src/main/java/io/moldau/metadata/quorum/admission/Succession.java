@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -84,11 +85,12 @@ final class Succession {
         }
         if (!last.isNone() && judgesClaims()) {
             // A broker that is only registered may still fetch the predecessor's metadata.
-            status.addClaimsBuilder()
-                    .setIncarnation(MetadataRecords.id(applied.cluster().incarnation()))
-                    .addAllBrokers(brokers().stream()
-                            .filter(applied.cluster()::isUnfenced)
-                            .toList());
+            RecoveryClaim.Builder claim = status.addClaimsBuilder()
+                    .setIncarnation(MetadataRecords.id(applied.cluster().incarnation()));
+            applied.cluster().brokers().stream()
+                    .filter(broker -> !broker.fenced())
+                    .forEach(broker ->
+                            claim.addBrokers(broker.id()).addAllDirectories(MetadataRecords.ids(broker.logDirs())));
         }
         return status.addAllClaims(claims.describe(nowNanos));
     }
@@ -104,7 +106,7 @@ final class Succession {
 
     void learnFromBroker(int brokerId, Uuid recovered, long nowNanos) throws IOException {
         rivalHeard("Node " + brokerId + " follows", nowNanos);
-        claimed(recovered, List.of(brokerId), false, nowNanos);
+        claimed(byId(recovered, List.of(brokerId)), nowNanos);
     }
 
     /// @return whether the sender belongs to a successor. It may have the key of a voter, and its log is far ahead, so
@@ -127,28 +129,57 @@ final class Succession {
                     .filter(claim -> !claim.getIncarnation().equals(own))
                     .toList();
             for (RecoveryClaim claim : reported) {
-                // A successor's proofs concern its own incarnation.
-                boolean disproved = !rival && claim.getDisproved();
-                if (!rival || claim.getIncarnation().equals(theirs.getIncarnation())) {
-                    claimed(MetadataRecords.uuid(claim.getIncarnation()), claim.getBrokersList(), disproved, nowNanos);
+                if (!rival) {
+                    claimed(claim, nowNanos);
+                } else if (claim.getIncarnation().equals(theirs.getIncarnation())) {
+                    // A successor's other claims concern its own incarnation.
+                    claimed(identify(claim), nowNanos);
                 }
             }
             if (replaced && reported.isEmpty()) {
-                claimed(RecoveryClaims.UNNAMED, brokers(), false, nowNanos);
+                claimed(byId(RecoveryClaims.UNNAMED, brokers()), nowNanos);
             }
         }
         return rival;
     }
 
+    private static RecoveryClaim byId(Uuid recovered, List<Integer> brokers) {
+        return RecoveryClaim.newBuilder()
+                .setIncarnation(MetadataRecords.id(recovered))
+                .addAllBrokers(brokers)
+                .build();
+    }
+
+    /// Leaves out a successor's brokers that only have the id of one of this cluster's: the old process would prove
+    /// that they are copies.
+    private RecoveryClaim identify(RecoveryClaim theirs) {
+        MetadataImage applied = image.get();
+        RecoveryClaim.Builder claim = theirs.toBuilder().clearDirectories();
+        if (applied.isEmpty()) {
+            return claim.build();
+        }
+        Set<Uuid> directories = Set.copyOf(MetadataRecords.uuids(theirs.getDirectoriesList()));
+        List<Integer> same = theirs.getBrokersList().stream()
+                .filter(id -> applied.cluster().broker(id) instanceof BrokerRegistration own
+                        && own.logDirs().stream().anyMatch(directories::contains))
+                .toList();
+        return claim.clearBrokers().addAllBrokers(same).setIdentified(true).build();
+    }
+
     /// A controller without a log needs no fence: it fetches the recovered metadata like a broker.
-    private void claimed(Uuid recovered, List<Integer> brokers, boolean disproved, long nowNanos) throws IOException {
+    private void claimed(RecoveryClaim claim, long nowNanos) throws IOException {
         if (!files.hasLog()) {
             return;
         }
-        if (judgesClaims()) {
-            claims.add(recovered, brokers.stream().filter(this::isBroker).toList(), disproved, nowNanos);
-        } else {
+        Uuid recovered = MetadataRecords.uuid(claim.getIncarnation());
+        List<Integer> brokers =
+                claim.getBrokersList().stream().filter(this::isBroker).toList();
+        if (!judgesClaims()) {
             supersede();
+        } else if (claim.getIdentified()) {
+            claims.addIdentified(recovered, brokers, claim.getDisproved(), nowNanos);
+        } else {
+            claims.add(recovered, brokers, claim.getDisproved(), nowNanos);
         }
     }
 

@@ -61,6 +61,20 @@ class RecoveryClaimsTest {
     }
 
     @Test
+    void anOldBrokerWhoseIdAReplacementHasDisprovesNoIdentifiedClaim() {
+        claim(0, 2);
+        requests(2, 0, 60);
+        assertThat(judge(60)).isEqualTo(Verdict.CONTINUES);
+
+        claims.addIdentified(RECOVERED, List.of(1), false, TimeUnit.SECONDS.toNanos(60));
+        claim(60, 2);
+        claims.add(RECOVERED, List.of(2), true, TimeUnit.SECONDS.toNanos(60));
+        requests(2, 60, 120);
+
+        assertThat(judge(120)).isEqualTo(Verdict.REPLACED);
+    }
+
+    @Test
     void aVoterWithoutRequestsGoesByTheOthers() {
         claim(0, 1);
         assertThat(claims.judge(List.of(RECOVERED), 0)).isEqualTo(Verdict.UNDECIDED);
