@@ -174,33 +174,26 @@ class StalledDiskTest {
     }
 
     @Test
-    void aBrokerWhoseMetadataWaitsForTheDiskGivesUpTheLeadersThatCanMove() throws Exception {
+    void aBrokerWhoseMetadataWaitsForTheDiskReportsItAndKeepsServing() throws Exception {
         try (var cluster = start();
-                var unreplicated = new KafkaProducer<>(
-                        Map.<String, Object>of("bootstrap.servers", cluster.address(2, "PLAINTEXT"), "acks", "1"),
-                        new StringSerializer(),
-                        new StringSerializer())) {
-            send(unreplicated, "led", 1).get();
-            Uuid topicId = moveToTrash(cluster, unreplicated);
+                var producer = producer(cluster)) {
+            Uuid topicId = moveToTrash(cluster, producer);
             hangingCall = "rename";
             gate = new CountDownLatch(1);
             try {
                 undelete(cluster, topicId);
-                Await.until("the new leader", () -> partition(cluster, "led", 1).leader() == 1);
 
-                long offset =
-                        send(unreplicated, "led", 1).get(1, TimeUnit.MINUTES).offset();
-
-                var onNewLeader = cluster.node(1).logDirs().get(new TopicPartition("led", 1));
-                assertThat(Objects.requireNonNull(onNewLeader).logEndOffset()).isEqualTo(offset + 1);
-                send(unreplicated, "alone", 1).get(1, TimeUnit.MINUTES);
-                assertThat(waitingThreads).singleElement().asString().contains("loader");
+                Await.until(
+                        "the hazard",
+                        () -> cluster.hazards(2).all().stream()
+                                .anyMatch(it -> it.text().contains("metadata waits")));
+                send(producer, "led", 1).get(1, TimeUnit.MINUTES);
+                assertThat(partition(cluster, "led", 1).isr()).hasSize(2);
             } finally {
                 gate.countDown();
             }
-            assertThat(send(unreplicated, "deleted", 0).get(1, TimeUnit.MINUTES).offset())
+            assertThat(send(producer, "deleted", 0).get(1, TimeUnit.MINUTES).offset())
                     .isOne();
-            Await.until("the ISR", () -> partition(cluster, "led", 1).isr().size() == 2);
         }
     }
 

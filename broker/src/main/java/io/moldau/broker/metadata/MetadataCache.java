@@ -19,16 +19,12 @@ import org.jspecify.annotations.Nullable;
 /// progress, each until its deadline.
 public final class MetadataCache implements MetadataPublisher {
 
-    public static final String PAUSED = "this broker's metadata waits for a disk that does not respond";
-
     private final Timer timer;
     private final Queue<Wait> waits = new ConcurrentLinkedQueue<>();
     private volatile MetadataImage image = MetadataImage.EMPTY;
 
     /// The newest image that all publishers have acted on.
     private volatile MetadataImage published = MetadataImage.EMPTY;
-
-    private volatile boolean paused;
 
     public MetadataCache(Timer timer) {
         this.timer = timer;
@@ -42,17 +38,6 @@ public final class MetadataCache implements MetadataPublisher {
     public @Nullable MetadataImage beingPublished() {
         MetadataImage now = image;
         return now == published ? null : now;
-    }
-
-    /// A publisher waits for a disk that hangs, so this node learns of no change.
-    public void setPaused(boolean now) {
-        paused = now;
-    }
-
-    /// Whether clients should get leaders and coordinators from another broker.
-    public boolean defersToOtherBrokers() {
-        return paused
-                && image.cluster().brokers().stream().filter(it -> !it.fenced()).count() > 1;
     }
 
     /// Calls back once, when an image that fits is in force or, at the deadline, with whatever there is.

@@ -1,6 +1,5 @@
 package io.moldau.broker.replica;
 
-import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.TopicNames;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
@@ -57,7 +56,6 @@ public final class PartitionRegistry implements AutoCloseable {
     private final ProduceLatency produceLatency;
     private final OpenRetries openRetries;
     private volatile LogRemovals removals;
-    private volatile boolean metadataPaused;
     private volatile Consumer<TopicIdPartition> onTrashed = _ -> {};
     private final Map<TopicPartition, HostedPartition> hosted = new ConcurrentHashMap<>();
 
@@ -173,11 +171,6 @@ public final class PartitionRegistry implements AutoCloseable {
         }
     }
 
-    /// While it is set, leaders that another replica can replace reject requests: they would not learn of it.
-    public void setMetadataPaused(boolean paused) {
-        metadataPaused = paused;
-    }
-
     /// To be called before any metadata is published.
     public void readTierFrom(RemoteLog remote) {
         services.remote().set(remote);
@@ -243,11 +236,6 @@ public final class PartitionRegistry implements AutoCloseable {
             case HostedPartition.Online(Partition it)
             when it.mailbox.isBlocked() ->
                 throw new ApiException(Errors.KAFKA_STORAGE_ERROR, LeaderAppends.blocked(partition));
-            case HostedPartition.Online(Partition it)
-            when metadataPaused
-                    && it.leaderState() instanceof LeaderState state
-                    && state.isr().size() > 1 ->
-                throw new ApiException(Errors.NOT_LEADER_OR_FOLLOWER, MetadataCache.PAUSED);
             case HostedPartition.Online(Partition it) -> it;
             case HostedPartition.Offline(String reason) ->
                 throw new ApiException(

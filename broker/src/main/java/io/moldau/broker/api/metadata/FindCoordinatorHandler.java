@@ -57,10 +57,6 @@ public final class FindCoordinatorHandler implements RequestHandler<FindCoordina
 
     @Override
     public void handle(RequestContext context, FindCoordinatorRequestData request) {
-        if (cache.defersToOtherBrokers()) {
-            context.disconnect(MetadataCache.PAUSED);
-            return;
-        }
         short version = context.apiVersion();
         byte keyType = version >= 1 ? request.keyType() : GROUP;
         List<String> keys = version >= 4 ? request.coordinatorKeys() : List.of(request.key());

@@ -71,10 +71,6 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
 
     @Override
     public void handle(RequestContext context, MetadataRequestData request) {
-        if (cache.defersToOtherBrokers()) {
-            context.disconnect(MetadataCache.PAUSED);
-            return;
-        }
         short version = context.apiVersion();
         MetadataImage image = cache.image();
         ClusterView view = new ClusterView(image, context.listenerName(), hungUp);

@@ -132,9 +132,7 @@ public final class ReplicaComponent implements Component {
         int writers = Math.max(2, Runtime.getRuntime().availableProcessors());
         partitions.writeOn(() -> node.tasks().pool("log-writer", writers));
         Executor stallThread = node.tasks().pool("disk-stall", 1);
-        storage.stalls()
-                .addListener(
-                        (stalled, blocked, paused) -> stallThread.execute(() -> onStall(stalled, blocked, paused)));
+        storage.stalls().addListener((stalled, blocked) -> stallThread.execute(() -> onStall(stalled, blocked)));
         this.assignments = new DirectoryAssignments(
                 partitions,
                 storage.directoryIds(),
@@ -300,8 +298,7 @@ public final class ReplicaComponent implements Component {
         renewal = new LogRenewal(logs, partitions, assignments, gate, kept, node.hazards(), node.time());
     }
 
-    private void onStall(Set<Path> stalled, Set<Path> blocked, boolean metadataPaused) {
-        partitions.setMetadataPaused(metadataPaused);
+    private void onStall(Set<Path> stalled, Set<Path> blocked) {
         partitions.setStalled(stalled, blocked);
         // Only now, or the spare threads would take the queued reads of that disk and hang too.
         node.tasks().setSpareThreads(!stalled.isEmpty());

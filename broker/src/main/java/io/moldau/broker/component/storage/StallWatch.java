@@ -29,8 +29,7 @@ public final class StallWatch implements AutoCloseable {
     public interface Listener {
         /// @param stalled the directories where any call hangs
         /// @param blocked those of them where a write or read does
-        /// @param metadataPaused whether the metadata loader waits too, so that all leaders should move
-        void onStall(Set<Path> stalled, Set<Path> blocked, boolean metadataPaused);
+        void onStall(Set<Path> stalled, Set<Path> blocked);
     }
 
     private final WatchedStorage storage;
@@ -88,13 +87,12 @@ public final class StallWatch implements AutoCloseable {
                 stalled.add(directory);
             }
         }
-        boolean paused = tickPublishers() >= BLOCKED_SECONDS && !stalled.isEmpty();
+        boolean paused = tickPublishers() >= BLOCKED_SECONDS;
         stalled.forEach(it -> texts.put(it.toString(), describe(it, blocked.contains(it), paused)));
         if (stalling || !stalled.isEmpty()) {
             stalling = !stalled.isEmpty();
             hazards.replace(Hazard.LOG_DIRECTORY_STALLED, texts);
-            metadata.setPaused(paused);
-            listeners.forEach(listener -> listener.onStall(stalled, blocked, paused));
+            listeners.forEach(listener -> listener.onStall(stalled, blocked));
         }
     }
 
@@ -114,7 +112,7 @@ public final class StallWatch implements AutoCloseable {
                         : "An fsync or deletion in " + directory + " has not returned for " + SLOW_SECONDS)
                 + " s. Other in-sync replicas take over its leaders, and partitions without one can be unavailable."
                 + (metadataPaused
-                        ? " The broker's metadata waits too, so its other directories also give up their leaders."
+                        ? " The broker's metadata waits too, so it misses elections and new topics in all directories."
                         : "")
                 + " Backups can fail. Check the disk and the kernel"
                 + " log. The directory is used again when the disk responds. If it does not, stop the broker and repair"

@@ -124,7 +124,7 @@ public final class StorageComponent implements Component {
                 .thenAccept(reason -> node.faults().handle("broker registration", new StartException(reason)));
         node.closings().add("logs", this::closeLogs);
         spaces.watch(logDirs.spaces(), logDirs::logs, this::directoriesFull);
-        stalls.addListener((now, _, metadataPaused) -> directoriesStalled(now, metadataPaused));
+        stalls.addListener((now, _) -> directoriesStalled(now));
         logDirs.onOffline(failed -> directoryFailed(failed.path()));
     }
 
@@ -232,9 +232,8 @@ public final class StorageComponent implements Component {
         reportUnwritable();
     }
 
-    private synchronized void directoriesStalled(Set<Path> now, boolean metadataPaused) {
-        // Without metadata the broker would not notice that it is elected.
-        stalled = metadataPaused ? directoryIds.keySet() : now;
+    private synchronized void directoriesStalled(Set<Path> now) {
+        stalled = now;
         logDirs.setStalled(now);
         reportUnwritable();
     }
