@@ -24,7 +24,7 @@ public final class Allowance {
     private final LongAdder throttled = new LongAdder();
     private final LongAdder throttledMs = new LongAdder();
 
-    /// Bytes that were counted for responses whose connection ended before they were sent.
+    /// Bytes that were counted for a response whose connection ended before it was sent.
     private final AtomicLong returnedCredit = new AtomicLong();
 
     private volatile double limit;
@@ -144,7 +144,8 @@ public final class Allowance {
     }
 
     void returnCredit(long bytes) {
-        returnedCredit.addAndGet(bytes);
+        // Not their sum, which a client could save up for a burst.
+        returnedCredit.accumulateAndGet(bytes, Math::max);
     }
 
     long takeReturnedCredit(long most) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.metadata.quota.QuotaKey;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -49,6 +50,15 @@ class SharedAllowanceTest {
         assertThat(backlog / SECONDS).isGreaterThan(LIMIT / 2);
         assertThat(live / SECONDS).isGreaterThan(10_000);
         assertThat((live + backlog) / SECONDS).isLessThan(LIMIT * 11 / 10);
+    }
+
+    @Test
+    void returnedCreditsDoNotAddUp() {
+        var quota = new Allowance(QuotaKey.CONSUMER_BYTE_RATE, "", "app", LIMIT, 11, 1);
+        quota.returnCredit(40_000);
+        quota.returnCredit(30_000);
+
+        assertThat(quota.takeReturnedCredit(1_000_000)).isEqualTo(40_000);
     }
 
     @ParameterizedTest
