@@ -228,7 +228,7 @@ public final class MoldauKeys {
             .importance(LOW)
             .describedAs(
                     "Partitions of internal topics, such as `__consumer_offsets-7`, whose coordinator loads without"
-                            + " the records that it cannot decode. Their offsets, members or transactions keep an earlier state.");
+                            + " the records that it cannot decode. Their offsets, members or transactions have an earlier state, or none after a compaction.");
 
     public static final ConfigKey<Long> SCRUB_BYTES_PER_SECOND = ConfigKey.of(
                     "moldau.scrub.max.bytes.per.second", ConfigType.longAtLeast(0))
