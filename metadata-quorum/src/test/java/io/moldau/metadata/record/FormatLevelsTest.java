@@ -62,7 +62,8 @@ class FormatLevelsTest {
             Map.entry(MoldauVersion.LEVEL_9, 16L),
             Map.entry(MoldauVersion.LEVEL_10, 6L),
             Map.entry(MoldauVersion.LEVEL_11, 2L),
-            Map.entry(MoldauVersion.LEVEL_12, 17L));
+            Map.entry(MoldauVersion.LEVEL_12, 17L),
+            Map.entry(MoldauVersion.LEVEL_13, 54L));
 
     @Test
     void everyMessageFieldAndEnumValueHasALevel() throws IOException {

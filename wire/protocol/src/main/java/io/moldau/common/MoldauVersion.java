@@ -43,7 +43,7 @@ public enum MoldauVersion {
     /// The metadata records how far the log of an absent replica can reach, and which topics were work queues.
     LEVEL_12,
 
-    /// Work queues can set a key aside, cuts can have gaps, and log reports have the log start.
+    /// Parked keys, stale partitions in cuts, missed deletions, unreachable brokers and the brokers of a recovery.
     LEVEL_13;
 
     /// The name of the feature.
