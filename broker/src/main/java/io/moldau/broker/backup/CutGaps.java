@@ -97,7 +97,8 @@ public record CutGaps(long timeMs, List<String> overtaken, List<Stale> stale) {
             text += " Group offsets are lowered to their ends.";
         }
         if (isStale(TopicNames.CONSUMER_OFFSETS) || isStale(TopicNames.SHARE_GROUP_STATE)) {
-            text += " Some groups get older offsets or none, and may process records again.";
+            text +=
+                    " Some groups get older offsets or none, and may process records again, or skip them if their reset policy is latest.";
         }
         if (isStale(TopicNames.TRANSACTION_STATE)) {
             text += " A transaction that was being committed at the cut may be aborted in any of its partitions.";

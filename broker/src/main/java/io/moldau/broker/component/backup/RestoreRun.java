@@ -122,8 +122,8 @@ public record RestoreRun(BackupContext context, RestoreRecord state) {
                 .orElse("");
         throw new ApiException(
                 Errors.POLICY_VIOLATION,
-                gaps.describe() + " Restore it without them with --at " + Instant.ofEpochMilli(name.timeMs())
-                        + alternative + ". " + gaps.consequences());
+                gaps.describe() + " Restore it as it is with --at " + Instant.ofEpochMilli(name.timeMs()) + alternative
+                        + ". " + gaps.consequences());
     }
 
     /// Begins another request if the last is full, and returns the size of the last with these records.
