@@ -80,6 +80,27 @@ class MissedDeletionTest {
     }
 
     @Test
+    void recordsThatTheDeletingLeaderNeverHadStay() throws Exception {
+        try (var cluster = withFiveRecords(Map.of("unclean.leader.election.enable", "true"))) {
+            cluster.stop(3);
+            send(cluster, 5);
+            cluster.stop(2);
+            cluster.begin(3);
+            assertThat(startAtBroker3(cluster)).isZero();
+            send(cluster, 3);
+            cluster.stop(3);
+            cluster.begin(2);
+            Await.until("the second unclean election", () -> partition(cluster).leader() == 2);
+            delete(cluster, 10);
+            cluster.stop(2);
+
+            cluster.begin(3);
+
+            assertThat(startAtBroker3(cluster)).isLessThanOrEqualTo(5);
+        }
+    }
+
+    @Test
     void aDeletionThatAllReplicasConfirmIsNotStored() throws Exception {
         try (var cluster = withFiveRecords(Map.of())) {
             PartitionRegistration before = partition(cluster);

@@ -72,6 +72,7 @@ final class MissedDeletion {
         long end = log.logEndOffset();
         // A log without epochs gives -1: nothing shows which records it has.
         int epoch = Math.min(deleted.leaderEpoch(), epochs.latestEpoch());
-        return Math.min(deleted.offset(), epochs.endOffsetFor(epoch, end).offset());
+        var common = epochs.endOffsetFor(epoch, end);
+        return common.leaderEpoch() < deleted.uncleanEpoch() ? -1 : Math.min(deleted.offset(), common.offset());
     }
 }

@@ -348,7 +348,7 @@ final class FormatTable {
             row(LEVEL_12, "MetadataRecord", "former_queue"),
             row(LEVEL_12, "FormerQueueRecord", "topic_id"),
             // Level 13: the deletions of records that a replica has missed
-            row(LEVEL_13, "DeletedPrefixRecord", "offset leader_epoch"),
+            row(LEVEL_13, "DeletedPrefixRecord", "offset leader_epoch unclean_epoch"),
             row(LEVEL_13, "PartitionRecord", "deleted"),
             row(LEVEL_13, "PartitionChangeRecord", "deleted"),
             row(LEVEL_13, "StoreDeletionsRequest", "partitions seen"),

@@ -95,7 +95,7 @@ public final class RandomRecords {
         return MetadataRecords.of(PartitionChangeRecord.newBuilder()
                 .setTopicId(MetadataRecords.id(topic.id()))
                 .setAbsent(AbsentReplica.toRecords(absent))
-                .setDeleted(new DeletedPrefix(absent.size(), absent.size()).toRecord())
+                .setDeleted(new DeletedPrefix(absent.size(), absent.size(), absent.size()).toRecord())
                 .build());
     }
 

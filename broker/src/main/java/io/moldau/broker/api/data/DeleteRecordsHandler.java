@@ -13,7 +13,7 @@ import io.moldau.common.TopicPartition;
 import io.moldau.common.acl.AclOperation;
 import io.moldau.metadata.message.StoreDeletionsRequest;
 import io.moldau.metadata.message.StoreDeletionsResponse;
-import io.moldau.metadata.partition.DeletedPrefix;
+import io.moldau.metadata.record.DeletedPrefixRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.wire.message.DeleteRecordsRequestData;
 import io.moldau.wire.message.DeleteRecordsRequestData.DeleteRecordsPartition;
@@ -200,7 +200,9 @@ public final class DeleteRecordsHandler implements RequestHandler<DeleteRecordsR
                         .addPartitionsBuilder()
                         .setTopicId(MetadataRecords.id(it.partition().topicId()))
                         .setPartitionId(it.partition().topicPartition().partition())
-                        .setDeleted(new DeletedPrefix(it.logStart(), it.leaderEpoch()).toRecord());
+                        .setDeleted(DeletedPrefixRecord.newBuilder()
+                                .setOffset(it.logStart())
+                                .setLeaderEpoch(it.leaderEpoch()));
             }
             stored = store.store(deletions.build()).handle((result, _) -> result);
             if (expired) {

@@ -46,7 +46,7 @@ public final class StoreDeletions {
                 records.add(MetadataRecords.of(PartitionChangeRecord.newBuilder()
                         .setTopicId(it.getTopicId())
                         .setPartitionId(it.getPartitionId())
-                        .setDeleted(it.getDeleted())
+                        .setDeleted(it.getDeleted().toBuilder().setUncleanEpoch(partition.uncleanEpoch()))
                         .build()));
             }
         }
