@@ -560,7 +560,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} knows a controller that belongs to another cluster"
-          description: "That controller lost its disk and founded a cluster of its own, belongs to a rehearsed recovery, or the address is wrong. The other controllers are used. Stop it, and leave the others running. `/ready` has the details."
+          description: "That controller lost its disk and founded a cluster of its own, or the address is wrong. The other controllers are used. Stop it, and leave the others running. `/ready` has the details."
           runbook_url: "ops/docs/operations.md#moldauforeigncontroller"
       - alert: MoldauVoterRecovering
         expr: "moldau_hazards{kind=\"voter_recovering\"} > 0"

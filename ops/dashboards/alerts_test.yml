@@ -1367,7 +1367,7 @@ tests:
               instance: "a:9644"
             exp_annotations:
               summary: "a:9644 knows a controller that belongs to another cluster"
-              description: "That controller lost its disk and founded a cluster of its own, belongs to a rehearsed recovery, or the address is wrong. The other controllers are used. Stop it, and leave the others running. `/ready` has the details."
+              description: "That controller lost its disk and founded a cluster of its own, or the address is wrong. The other controllers are used. Stop it, and leave the others running. `/ready` has the details."
               runbook_url: "ops/docs/operations.md#moldauforeigncontroller"
   - interval: 30s
     name: MoldauVoterRecovering

@@ -11,14 +11,12 @@ import io.moldau.metadata.controller.ControllerContext;
 import io.moldau.metadata.controller.ControllerMetrics;
 import io.moldau.metadata.controller.NodeCall;
 import io.moldau.metadata.image.MetadataPosition;
-import io.moldau.metadata.message.BrokerHeartbeatRequest;
 import io.moldau.metadata.message.FetchMetadataRequest;
 import io.moldau.metadata.message.FetchSnapshotRequest;
 import io.moldau.metadata.message.RegisterBrokerRequest;
 import io.moldau.metadata.quorum.MetadataQuorum;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.wire.protocol.Message;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -58,19 +56,13 @@ public final class LocalNodeToController implements NodeToController {
 
     @Override
     public <Q extends MessageLite, R extends MessageLite> CompletableFuture<R> call(NodeCall<Q, R> call, Q request) {
-        // A fenced controller needs these too: they can show that the recovery was a rehearsal.
-        if (request instanceof FetchMetadataRequest fetch) {
-            quorum.requested(
-                    fetch.getBrokerId(),
-                    MetadataRecords.uuid(fetch.getIncarnation()),
-                    MetadataRecords.uuids(fetch.getSupersededIncarnationsList()));
-        } else if (request instanceof BrokerHeartbeatRequest heartbeat) {
-            quorum.requested(heartbeat.getBrokerId(), call.seen(request).incarnation(), List.of());
-        }
         if (quorum.isSuperseded()) {
             return superseded();
         }
         if (request instanceof FetchMetadataRequest fetch) {
+            if (fetch.getSupersededIncarnationsCount() > 0) {
+                quorum.superseded(MetadataRecords.uuids(fetch.getSupersededIncarnationsList()));
+            }
             return fetches.fetchMetadata(fetch).thenApply(call::asResponse);
         }
         if (request instanceof FetchSnapshotRequest fetch) {

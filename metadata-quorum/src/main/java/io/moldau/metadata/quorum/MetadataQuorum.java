@@ -50,15 +50,8 @@ public interface MetadataQuorum extends AutoCloseable {
         return false;
     }
 
-    /// A node that follows this incarnation has sent a heartbeat or a fetch. Never blocks.
-    ///
-    /// @param replaced the incarnations that a recovery has replaced with that one
-    default void requested(int nodeId, Uuid incarnation, List<Uuid> replaced) {}
-
-    /// [#requested] by an unknown node.
-    default void superseded(List<Uuid> incarnations) {
-        requested(-1, Uuid.ZERO, incarnations);
-    }
+    /// A node reports the incarnations that a recovery has replaced. Never blocks.
+    default void superseded(List<Uuid> incarnations) {}
 
     /// Committed entries from `from` on that the log on disk still holds, or null if the first of them is not there
     /// any more. Reads the disk.

@@ -357,9 +357,6 @@ final class FormatTable {
             // Level 13: leaders that accept no connections
             row(LEVEL_13, "ReportSilenceRequest", "unresponsive_leaders"),
             row(LEVEL_13, "BrokerModeRecord", "unreachable"),
-            // Level 13: the brokers of a recovered quorum, which distinguish it from a rehearsal
-            row(LEVEL_13, "ControllerStatus", "claims"),
-            row(LEVEL_13, "RecoveryClaim", "incarnation brokers doubted disproved directories identified"),
             // Level 13: the partitions and topics that a cut lacks
             row(LEVEL_13, "CutRequest", "skips_stalled"),
             row(LEVEL_13, "CutResponse.Offsets", "compacting cleaned_offset"),

@@ -43,7 +43,7 @@ public enum MoldauVersion {
     /// The metadata records how far the log of an absent replica can reach, and which topics were work queues.
     LEVEL_12,
 
-    /// Parked keys, stale partitions in cuts, missed deletions, unreachable brokers and the brokers of a recovery.
+    /// Parked keys, stale partitions in cuts, missed deletions and unreachable brokers.
     LEVEL_13;
 
     /// The name of the feature.

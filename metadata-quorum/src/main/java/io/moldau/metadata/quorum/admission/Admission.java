@@ -14,9 +14,9 @@ import io.moldau.metadata.message.ControllerStatus;
 import io.moldau.metadata.quorum.Voter;
 import io.moldau.metadata.quorum.admission.Standing.Phase;
 import io.moldau.metadata.quorum.transport.RaftTransport;
+import io.moldau.metadata.record.MetadataRecords;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -152,7 +152,7 @@ public final class Admission implements AutoCloseable {
         this.standing = new Standing(firstPhase(settings, files, hadLog));
         this.ownStatus = new OwnStatus(settings, time, hadLog);
         this.adoption = new Adoption(settings.directory(), files);
-        this.succession = new Succession(settings.directory(), files, () -> image.get(), hazards, startNanos);
+        this.succession = new Succession(settings.directory(), files, hazards, startNanos);
         AdoptedCopy copy = adoption.copy();
         this.wasKafkaVoter = copy != null && copy.voters().contains(settings.nodeId());
         if (copy != null) {
@@ -256,32 +256,25 @@ public final class Admission implements AutoCloseable {
             if (theirs.getHasLog()) {
                 addressedAsVoter();
             }
-            boolean ofSuccessor = succession.learn(theirs, memberState(), time.nanoseconds());
+            succession.learn(MetadataRecords.uuids(theirs.getSupersededIncarnationsList()), memberState());
             ControllerStatus own = status(memberState());
-            endRest();
-            if (ofSuccessor) {
-                response.complete(ByteBuffer.wrap(own.toByteArray()));
-                return;
-            }
             witness.observe(theirs);
             if (peers.learn(theirs, own)) {
                 surveys.request();
             }
+            endRest();
             response.complete(ByteBuffer.wrap(own.toByteArray()));
             clones.meet(own, theirs, time.nanoseconds());
         });
         return response;
     }
 
-    /// A node that follows this incarnation has sent a heartbeat or a fetch. Never blocks.
-    ///
-    /// @param replaced the predecessors of that incarnation
-    public void requested(int nodeId, Uuid incarnation, List<Uuid> replaced) {
-        if (succession.requested(nodeId, incarnation, replaced, time.nanoseconds()) && openRequests.tryAcquire()) {
+    /// A node reports the incarnations that a recovery has replaced. Never blocks.
+    public void superseded(List<Uuid> incarnations) {
+        if (openRequests.tryAcquire()) {
             thread.later(0, () -> {
                 openRequests.release();
-                succession.learnFromBroker(nodeId, incarnation, time.nanoseconds());
-                endRest();
+                succession.learn(incarnations, memberState());
             });
         }
     }
@@ -291,6 +284,7 @@ public final class Admission implements AutoCloseable {
     /// [#attach(Member)] with the applied metadata.
     public void attach(Member started, Supplier<MetadataImage> applied) {
         image = applied;
+        succession.attach(() -> applied.get().history().recovery());
         attach(started);
     }
 
@@ -496,10 +490,6 @@ public final class Admission implements AutoCloseable {
     private void step(@Nullable MemberState state) throws IOException {
         if (state != null) {
             advance(state);
-            succession.poll(state, time.nanoseconds());
-            if (succession.needsSurvey(state)) {
-                surveys.request();
-            }
             List<PeerAddress> former =
                     succession.due(state, settings.address(), time.nanoseconds(), time.milliseconds());
             if (!former.isEmpty()) {
@@ -544,26 +534,20 @@ public final class Admission implements AutoCloseable {
         if (state != null) {
             addresses.addAll(state.others());
         }
-        ControllerStatus sent = status(state);
-        var _ = peers.ask(addresses, sent)
-                .thenAccept(result -> thread.later(0, () -> responded(sent, result, state != null)));
+        var _ = peers.ask(addresses, status(state))
+                .thenAccept(result -> thread.later(0, () -> responded(result, state != null)));
     }
 
-    private void responded(ControllerStatus sent, Survey all, boolean afterStart) throws IOException {
+    private void responded(Survey result, boolean afterStart) throws IOException {
         long now = time.nanoseconds();
         surveys.ended(now);
         endRest();
         MemberState state = memberState();
-        var ofSuccessors = new ArrayList<PeerAddress>();
-        for (Map.Entry<PeerAddress, ControllerStatus> response : all.statuses().entrySet()) {
-            if (succession.learn(response.getValue(), state, now)) {
-                ofSuccessors.add(response.getKey());
-            }
-        }
-        Survey result = all.without(ofSuccessors);
-        succession.judge(sent, result.statuses().values(), now);
         ControllerStatus own = status(state);
-        result.statuses().values().forEach(witness::observe);
+        for (ControllerStatus theirs : result.statuses().values()) {
+            succession.learn(MetadataRecords.uuids(theirs.getSupersededIncarnationsList()), state);
+            witness.observe(theirs);
+        }
         peers.learn(result, own);
         standing.surveyed(recentLogs.complete(result, now));
         int voters = settings.isFixed() ? settings.fixedVoters().size() : state == null ? 0 : state.voters();
@@ -671,9 +655,10 @@ public final class Admission implements AutoCloseable {
     }
 
     private ControllerStatus status(@Nullable MemberState state) {
-        return succession
-                .describe(ownStatus.describe(standing.phase(), state), state, time.nanoseconds())
+        return ownStatus
+                .describe(standing.phase(), state)
                 .setSearching(clones.isSearching())
+                .addAllSupersededIncarnations(MetadataRecords.ids(succession.known(state)))
                 .addAllOthers(settings.isFixed() ? settings.fixedAddresses() : peers.found())
                 .build();
     }

@@ -72,11 +72,6 @@ public final class AdmissionFiles {
         create(SUPERSEDED);
     }
 
-    void clearSuperseded() throws IOException {
-        Files.deleteIfExists(directory.resolve(SUPERSEDED));
-        sync();
-    }
-
     boolean isOutdated() throws IOException {
         return StrictFiles.exists(directory.resolve(OUTDATED));
     }

@@ -1,10 +1,8 @@
 package io.moldau.metadata.quorum.admission;
 
 import io.moldau.metadata.message.ControllerStatus;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /// What other controllers responded in one round of status requests.
 ///
@@ -14,12 +12,4 @@ import java.util.stream.Stream;
 record Survey(Map<PeerAddress, ControllerStatus> statuses, List<PeerAddress> older, List<PeerAddress> absent) {
 
     static final Survey NOBODY = new Survey(Map.of(), List.of(), List.of());
-
-    /// As if these had not responded.
-    Survey without(List<PeerAddress> ignored) {
-        var rest = new HashMap<>(statuses);
-        ignored.forEach(rest::remove);
-        return new Survey(
-                rest, older, Stream.concat(absent.stream(), ignored.stream()).toList());
-    }
 }

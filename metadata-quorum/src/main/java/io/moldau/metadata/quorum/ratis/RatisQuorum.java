@@ -555,8 +555,11 @@ public final class RatisQuorum implements MetadataQuorum {
     }
 
     @Override
-    public void requested(int nodeId, Uuid incarnation, List<Uuid> replaced) {
-        admission.requested(nodeId, incarnation, replaced);
+    public void superseded(List<Uuid> incarnations) {
+        // Every fetch of a recovered cluster's brokers comes here.
+        if (!applied.image().history().recovery().predecessors().containsAll(incarnations)) {
+            admission.superseded(incarnations);
+        }
     }
 
     @Override
