@@ -94,7 +94,7 @@ class StaleBackupIT {
         stop(2);
 
         assertThat(moldau("backup create").endedWith(1)).contains("incomplete", "Broker 2 does not report");
-        assertThat(moldau("backup create --full --json").succeeded()).containsPattern("\"stalePartitions\" ?: ?2");
+        assertThat(moldau("backup create --full --json").endedWith(1)).containsPattern("\"stalePartitions\" ?: ?2");
         assertThat(offline("prune --keep-days 0")).contains("kept 2 cuts");
         assertThat(offline("list"))
                 .contains("lost-0 ends at offset 3, and was last complete at " + complete, "new-0 is missing");
