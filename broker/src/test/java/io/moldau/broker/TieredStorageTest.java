@@ -321,7 +321,7 @@ class TieredStorageTest {
         Files.move(unmounted, store());
         await("uploads resume", () -> offset(OffsetSpec.earliestLocal()) > 90);
         cluster.stop(1);
-        cluster.start();
+        cluster.set(1, "moldau.tier.restart.delay.ms", "0").start();
         assertReplay();
 
         alter(new ConfigResource(ConfigResource.Type.GROUP, "queue"), "share.auto.offset.reset", "earliest");
