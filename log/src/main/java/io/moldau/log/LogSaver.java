@@ -5,6 +5,7 @@ import io.moldau.log.recovery.AbortDigest;
 import io.moldau.log.recovery.LogDigest;
 import io.moldau.log.recovery.OpeningState;
 import io.moldau.log.storage.CorruptLogException;
+import io.moldau.log.storage.DiskException;
 import io.moldau.log.storage.OutOfDescriptorsException;
 import java.io.IOException;
 import java.util.List;
@@ -269,7 +270,10 @@ final class LogSaver {
         try {
             var digest = AbortDigest.of(List.of(current.segments()), view.localLogStartOffset(), view.recoveryPoint());
             return digest.sum() == 0 ? null : digest;
-        } catch (CorruptLogException e) {
+        } catch (CorruptLogException | DiskException e) {
+            if (e instanceof DiskException disk && !home.isBadSector(disk)) {
+                throw e;
+            }
             LOG.warn("The next start rebuilds a corrupt transaction index: {}", e.getMessage());
             return new AbortDigest(view.localLogStartOffset(), view.recoveryPoint(), AbortDigest.CORRUPT);
         }

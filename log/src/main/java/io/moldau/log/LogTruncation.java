@@ -9,6 +9,7 @@ import io.moldau.log.segment.LogSegment;
 import io.moldau.log.space.SpaceLevel;
 import io.moldau.log.storage.CorruptLogException;
 import io.moldau.log.storage.DescriptorReserve;
+import io.moldau.log.storage.DiskException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -145,7 +146,12 @@ final class LogTruncation {
             dropped.add(kept.removeLast());
         }
         int position = find(kept.getLast(), end, state.endOf(kept.size() - 1)).position();
-        kept.getLast().prepareTruncation(position, end);
+        try {
+            kept.getLast().prepareTruncation(position, end);
+        } catch (DiskException e) {
+            e.throwUnlessReadError();
+            throw home.truncationCannotRead(e);
+        }
         try {
             truncateFiles(kept, dropped, position, end);
         } catch (CorruptLogException e) {

@@ -23,6 +23,7 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
@@ -186,6 +187,7 @@ public final class LogScrubber {
                 case MENDED -> repaired(log, damage, repair.readError());
                 case NOT_TO_BE_HAD ->
                     notSupplied(log, damage, repair.readError(), true, "no other in-sync replica could supply them");
+                case INDEX_UNREADABLE -> indexNotRebuilt(log, Objects.requireNonNull(repair.readError()));
                 case LATER -> later(log, "the log changed meanwhile");
             }
         } catch (ApiException e) {
@@ -217,6 +219,17 @@ public final class LogScrubber {
         if (readError != null) {
             dirs.directoryAt(log.logDir()).repairedAfter(readError);
         }
+    }
+
+    private void indexNotRebuilt(PartitionLog log, DiskException readError) {
+        if (dirs.directoryAt(log.logDir()).staysOnlineAfter(readError) && retries.containsKey(log.topicPartition())) {
+            // As a leader it cannot serve read_committed consumers, which another replica can.
+            log.setOutdated(true);
+        }
+        later(
+                log,
+                readError.getMessage() + ". Unless another replica is in sync, restart the node to have it rebuilt"
+                        + " from the records");
     }
 
     /// @param readError null if the attempt found only wrong bytes

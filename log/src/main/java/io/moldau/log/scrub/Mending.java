@@ -9,6 +9,7 @@ import io.moldau.log.recovery.SegmentGaps;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.segment.SegmentedLog;
+import io.moldau.log.storage.CorruptLogException;
 import io.moldau.log.storage.DiskException;
 import io.moldau.wire.record.BatchBuilder;
 import io.moldau.wire.record.RecordBatch;
@@ -28,6 +29,8 @@ public final class Mending {
         MENDED,
         /// No other replica could give the records.
         NOT_TO_BE_HAD,
+        /// The transaction index has a read error, and the records do not give the same one.
+        INDEX_UNREADABLE,
         /// The log was cut or deleted meanwhile, or the pace ended it: look at it again.
         LATER
     }
@@ -130,7 +133,7 @@ public final class Mending {
                 .treatingReadErrorsAsCorruption();
     }
 
-    /// Not null if the corrupt records had a read error, which may be transient.
+    /// Not null if the corrupt records or the transaction index had a read error, which may be transient.
     public @Nullable DiskException readError() {
         return readError;
     }
@@ -140,8 +143,10 @@ public final class Mending {
         boolean used = false;
         try {
             // First, so that a retry that must fail here does not copy the records.
-            copyAborted(segment, mended);
-            var outcome = write(view, segment, mended, endOffset);
+            var outcome = copyAborted(view, segment, mended);
+            if (outcome == Outcome.MENDED) {
+                outcome = write(view, segment, mended, endOffset);
+            }
             if (outcome == Outcome.MENDED) {
                 mended.becomeInactive();
                 mended.force();
@@ -156,19 +161,31 @@ public final class Mending {
         }
     }
 
-    private static void copyAborted(LogSegment from, LogSegment to) throws IOException {
+    private Outcome copyAborted(SegmentSet view, LogSegment from, LogSegment to) throws IOException {
+        long copiedUpTo = from.baseOffset();
         var aborted = from.transactionIndex().cursor(Long.MIN_VALUE);
         try {
             for (var entry = aborted.next(); entry != null; entry = aborted.next()) {
                 to.addAborted(
                         new CompletedTransaction(entry.producerId(), entry.firstOffset(), entry.lastOffset(), true),
                         entry.lastStableOffset());
+                copiedUpTo = entry.lastOffset() + 1;
             }
+            return Outcome.MENDED;
         } catch (DiskException e) {
-            if (!e.isReadError() || !e.file().equals(from.transactionIndex().path())) {
-                throw e;
-            }
-            throw new IOException(e.getMessage() + ". Restart the node to have it rebuilt from the records", e);
+            e.throwUnlessReadError();
+            readError = e;
+            return switch (new AbortReplay(to, copiedUpTo, pace).run(view, from)) {
+                case SAME_INDEX -> Outcome.MENDED;
+                case STOPPED -> Outcome.LATER;
+                case FAILED -> Outcome.INDEX_UNREADABLE;
+            };
+        } catch (CorruptLogException e) {
+            return switch (new AbortReplay(to, copiedUpTo, pace).run(view, from)) {
+                case SAME_INDEX -> Outcome.MENDED;
+                case STOPPED -> Outcome.LATER;
+                case FAILED -> throw e;
+            };
         }
     }
 

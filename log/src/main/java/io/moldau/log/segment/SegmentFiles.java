@@ -34,13 +34,12 @@ public final class SegmentFiles {
         return directory.resolve(name(offset, suffix));
     }
 
-    /// The base offset of the segment whose repair replaces this file; -1 for other files. A repair only copies the
-    /// transaction index, which is rebuilt at a start.
+    /// The base offset of the segment whose repair replaces this file; -1 for other files.
     public static long repairedWithSegment(Path file) {
         String name = String.valueOf(file.getFileName());
         // An open file keeps the name with which it was created.
         String opened = name.replace(CLEANED, "").replace(SWAP, "");
-        return Stream.of(LOG, OFFSET_INDEX, TIME_INDEX)
+        return Stream.of(LOG, OFFSET_INDEX, TIME_INDEX, TRANSACTION_INDEX)
                 .mapToLong(suffix -> offsetOf(opened, suffix))
                 .max()
                 .orElseThrow();

@@ -383,7 +383,7 @@ class BadSectorTest {
     }
 
     @Test
-    void oneInATransactionIndexFailsTheDirectoryUntilAStartRebuildsIt() throws IOException {
+    void oneInATransactionIndexFailsOnlyTheRequestAndAStartRebuildsIt() throws IOException {
         fixture.append(fixture.producerBatch(9, 0, 0, 1, true));
         var abort = ControlRecord.endTransactionBatch(
                 9, (short) 0, time.milliseconds(), new ControlRecord.EndTransaction(false, 1));
@@ -392,7 +392,8 @@ class BadSectorTest {
         log.open();
         storage.failReadsAt(file(0, SegmentFiles.TRANSACTION_INDEX), 0);
 
-        assertThatThrownBy(() -> log.abortedTransactions(0, END)).isInstanceOf(StorageException.class);
+        assertIsRetriable(catchThrowable(() -> log.abortedTransactions(0, END)));
+        assertIsOnline(fixture);
 
         storage.killProcess();
         assertThat(fixture.reopen().abortedTransactions(0, END)).hasSize(1);
