@@ -29,6 +29,7 @@ import io.moldau.broker.store.RealStores;
 import io.moldau.broker.task.Closings;
 import io.moldau.broker.task.NodeThreads;
 import io.moldau.common.os.DescriptorBudget;
+import io.moldau.common.os.JvmHeap;
 import io.moldau.common.time.Time;
 import io.moldau.common.time.Timer;
 import io.moldau.common.time.TimerThread;
@@ -105,6 +106,7 @@ record NodeBase(
                 services.storage(),
                 new RealStores(services.storage(), services.random()),
                 services.memory(),
+                JvmHeap::isFull,
                 new PooledMemory(loops),
                 timer,
                 threads,

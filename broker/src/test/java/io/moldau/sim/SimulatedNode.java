@@ -405,6 +405,7 @@ final class SimulatedNode extends Machine {
                     disk,
                     settings -> cluster.store(settings.url()),
                     new MemoryBudget(SimulatedSettings.MEMORY_BYTES, SimulatedSettings.MEMORY_BYTES),
+                    () -> false,
                     new HeapMemory(),
                     thread("timer").asTimer(),
                     new SimulatedTasks(SimulatedNode.this, random.split()),

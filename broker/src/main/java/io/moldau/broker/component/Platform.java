@@ -12,6 +12,7 @@ import io.moldau.log.storage.LogStorage;
 import io.moldau.log.store.ObjectStores;
 import io.moldau.metadata.channel.ControllerChannels;
 import io.moldau.metadata.channel.NodeToController;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /// Everything outside a node that its components use. A process has the real things; the simulator brings its own,
@@ -19,6 +20,7 @@ import java.util.random.RandomGenerator;
 ///
 /// @param random must bear being used by the threads of `tasks`
 /// @param memory the shares of what clients can grow
+/// @param heapIsFull whether live objects nearly fill the heap; may wait for a collection
 /// @param buffers for records that are read from files or cached
 /// @param timer for deadlines; its tasks must not wait
 /// @param brokers reaches brokers, on the inter-broker listener
@@ -30,6 +32,7 @@ public record Platform(
         LogStorage storage,
         ObjectStores stores,
         MemoryBudget memory,
+        BooleanSupplier heapIsFull,
         MemorySource buffers,
         Timer timer,
         BackgroundTasks tasks,

@@ -24,8 +24,7 @@ import java.util.zip.CRC32C;
 ///
 /// Kafka keeps only the newest batch of each producer over a restart, and ignores bytes behind the last
 /// producer, so the second part stays out of its way and under the same checksum. The third has times by the node's
-/// clock, because
-/// a client's timestamps do not say how long it has been idle. The last one says whose states these
+/// clock, because a client's timestamps do not say how long it has been idle. The last one says whose states these
 /// are, since nothing else would tell those of another partition.
 public final class ProducerSnapshot {
 

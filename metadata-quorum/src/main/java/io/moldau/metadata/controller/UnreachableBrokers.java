@@ -14,9 +14,8 @@ import java.util.concurrent.TimeUnit;
 ///
 /// That takes two witnesses: a follower that gets no response, and a failed connection of this controller. The
 /// controller trusts its own only if it connects to that follower and to at least half of the brokers, which also
-/// bounds
-/// how many are marked. The mode fences nothing and shrinks no ISR; it only moves leadership to in-sync replicas, and
-/// ends with the first accepted connection.
+/// bounds how many are marked. The mode fences nothing and shrinks no ISR; it only moves leadership to in-sync
+/// replicas, and ends with the first accepted connection.
 ///
 /// Pure: the caller makes the connections. Owned by the controller's thread. It holds one report for each broker.
 final class UnreachableBrokers {

@@ -120,7 +120,8 @@ public final class CoordinatorBase implements Component {
                 loadBufferBytes,
                 writeTimeoutMs,
                 node.hazards(),
-                Set.copyOf(node.config().get(MoldauKeys.COORDINATOR_SKIP_UNDECODABLE)));
+                Set.copyOf(node.config().get(MoldauKeys.COORDINATOR_SKIP_UNDECODABLE)),
+                node.platform().heapIsFull());
     }
 
     PartitionRegistry partitions() {

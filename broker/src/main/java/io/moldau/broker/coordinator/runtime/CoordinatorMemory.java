@@ -7,8 +7,8 @@ import io.moldau.common.memory.MemoryUse;
 
 /// Counts one kind of state of the shards of one internal topic in the node's budget. Thread-safe.
 ///
-/// A broker must be able to take over the shards of the others, and loading cannot be refused. So it counts its own
-/// state as many times as it has replicas of the topic for each partition that it leads.
+/// A broker must be able to take over the shards of the others, and loads them unless its heap is full. So it counts
+/// its own state as many times as it has replicas of the topic for each partition that it leads.
 public final class CoordinatorMemory {
     private final MemoryBudget budget;
     private final MemoryUse use;

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -35,6 +36,7 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> {
     /// @param loadBufferBytes how much is read at a time while loading
     /// @param writeTimeoutMs how long an operation may wait for its records to be committed
     /// @param skipsUndecodable the partitions, as `TOPIC-N`, that load without the records that cannot be decoded
+    /// @param heapIsFull whether a load has to stop
     public record Services(
             CoordinatorLog log,
             RecordDecoder decoder,
@@ -48,7 +50,39 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> {
             int loadBufferBytes,
             long writeTimeoutMs,
             Hazards hazards,
-            Set<String> skipsUndecodable) {
+            Set<String> skipsUndecodable,
+            BooleanSupplier heapIsFull) {
+
+        /// Loads every record, whatever memory that takes.
+        public Services(
+                CoordinatorLog log,
+                RecordDecoder decoder,
+                Time time,
+                Timer timer,
+                Executor executor,
+                FaultHandler faults,
+                CoordinatorMetrics metrics,
+                Compression compression,
+                IntSupplier batchLimit,
+                int loadBufferBytes,
+                long writeTimeoutMs,
+                Hazards hazards) {
+            this(
+                    log,
+                    decoder,
+                    time,
+                    timer,
+                    executor,
+                    faults,
+                    metrics,
+                    compression,
+                    batchLimit,
+                    loadBufferBytes,
+                    writeTimeoutMs,
+                    hazards,
+                    Set.of(),
+                    () -> false);
+        }
 
         /// With hazards that nothing reads.
         public Services(
@@ -75,8 +109,7 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> {
                     batchLimit,
                     loadBufferBytes,
                     writeTimeoutMs,
-                    new Hazards(),
-                    Set.of());
+                    new Hazards());
         }
 
         /// With a limit that never changes.

@@ -17,6 +17,14 @@ record LoadHazard(Hazards hazards, TopicPartition partition, int leaderEpoch) {
                         + " restore the file from a copy if there are none.");
     }
 
+    void tooLarge(long offset, RuntimeException cause) {
+        raise(
+                offset,
+                cause,
+                "Restart this broker with a larger MOLDAU_HEAP, or move the leadership to a broker that has more free"
+                        + " memory. No state is lost, and the broker retries at intervals of up to 10 minutes.");
+    }
+
     void undecodable(long offset, RuntimeException cause) {
         raise(
                 offset,

@@ -18,6 +18,18 @@ final class ShardReplay {
 
     private static final int MOST_LOGGED_SKIPS = 100;
 
+    /// A shard with fewer bytes of records always loads.
+    static final int HEAP_CHECK_BYTES = 16 << 10;
+
+    /// To continue would end the node, and then each broker that takes over its shards.
+    static final class HeapFullException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        HeapFullException() {
+            super("the heap is nearly full");
+        }
+    }
+
     private final CoordinatorShard shard;
     private final TopicPartition partition;
     private final int leaderEpoch;
@@ -26,6 +38,7 @@ final class ShardReplay {
     private long replayed;
     private long skipped;
     private long loadOffset;
+    private long uncheckedBytes;
 
     ShardReplay(
             CoordinatorShard shard, TopicPartition partition, int leaderEpoch, CoordinatorRuntime.Services services) {
@@ -93,6 +106,7 @@ final class ShardReplay {
                     }
                     continue;
                 }
+                checkHeap(record.key(), record.value());
                 var decoded = decode(record.key(), record.value());
                 if (decoded != null) {
                     shard.replay(
@@ -106,6 +120,16 @@ final class ShardReplay {
             shard.onCommitted(Timeline.COMMITTED, batch.baseOffset());
         }
         return next;
+    }
+
+    private void checkHeap(@Nullable ByteBuffer key, @Nullable ByteBuffer value) {
+        uncheckedBytes += (key == null ? 0 : key.remaining()) + (value == null ? 0 : value.remaining());
+        if (uncheckedBytes >= HEAP_CHECK_BYTES) {
+            uncheckedBytes = 0;
+            if (services.heapIsFull().getAsBoolean()) {
+                throw new HeapFullException();
+            }
+        }
     }
 
     /// Null if its type is unknown, or an operator has given it up.

@@ -33,6 +33,11 @@ final class ShardRunner<S extends CoordinatorShard> {
     private static final long FIRST_RETRY_MS = 500;
     private static final long LAST_RETRY_MS = 30_000;
 
+    /// Rare, since each attempt fills the heap and ends with a full collection.
+    private static final long FIRST_HEAP_RETRY_MS = 10_000;
+
+    private static final long LAST_HEAP_RETRY_MS = 600_000;
+
     /// Where the term is. Each step is taken once, and closing is possible from everywhere.
     enum Status {
         LOADING,
@@ -538,10 +543,15 @@ final class ShardRunner<S extends CoordinatorShard> {
                             leaderEpoch,
                             end,
                             () -> mailbox.submit(() -> activate(startedNanos, replay.records())));
+        } catch (ShardReplay.HeapFullException e) {
+            long offset = replay.offset();
+            retryMs = Math.max(retryMs, FIRST_HEAP_RETRY_MS);
+            loadAgainLater(e, LAST_HEAP_RETRY_MS, () -> loadHazard.tooLarge(offset, e));
         } catch (RuntimeException failure) {
             if (failure instanceof ApiException e
                     && (e.error() == Errors.KAFKA_STORAGE_ERROR || e.error() == Errors.CORRUPT_MESSAGE)) {
-                loadAgainLater(e, replay.offset());
+                long offset = replay.offset();
+                loadAgainLater(e, LAST_RETRY_MS, () -> loadHazard.unreadable(offset, e));
                 return;
             }
             mailbox.submit(() -> {
@@ -559,8 +569,9 @@ final class ShardRunner<S extends CoordinatorShard> {
         }
     }
 
-    /// The log may be repaired from another replica. That can replace what was replayed, so the load starts over.
-    private void loadAgainLater(ApiException failure, long offset) {
+    /// The load starts over: a repair of the log can replace what was replayed, and half a shard only takes memory.
+    private void loadAgainLater(RuntimeException failure, long lastRetryMs, Runnable raiseHazard) {
+        shard = newShard.get();
         LOG.error(
                 "Loading a coordinator failed and will be retried: partition={} leaderEpoch={} inMs={} reason=\"{}\"",
                 partition,
@@ -570,12 +581,11 @@ final class ShardRunner<S extends CoordinatorShard> {
         services.metrics().shardFailedToLoad(partition);
         mailbox.submit(() -> {
             if (status == Status.LOADING) {
-                loadHazard.unreadable(offset, failure);
+                raiseHazard.run();
             }
         });
-        shard = newShard.get();
         var deadline = Deadline.afterMillis(services.time().nanoseconds(), retryMs);
-        retryMs = Math.min(2 * retryMs, LAST_RETRY_MS);
+        retryMs = Math.min(2 * retryMs, lastRetryMs);
         services.timer().schedule(deadline, () -> services.executor().execute(this::loadUnlessClosed));
     }
 

@@ -38,6 +38,7 @@ class CoordinatorRuntimeTest {
     private final List<CounterShard> shards = new ArrayList<>();
     private final List<String> answers = new ArrayList<>();
     private final Hazards hazards = new Hazards();
+    private boolean heapIsFull;
     private final CoordinatorRuntime<CounterShard> runtime = new CoordinatorRuntime<>(
             "topic",
             partition -> {
@@ -57,7 +58,8 @@ class CoordinatorRuntimeTest {
                     300,
                     5_000,
                     hazards,
-                    Set.of()));
+                    Set.of(),
+                    () -> this.heapIsFull));
 
     private CounterShard shard() {
         return shards.getLast();
@@ -162,6 +164,41 @@ class CoordinatorRuntimeTest {
         assertThat(answers).containsExactly("COORDINATOR_LOAD_IN_PROGRESS", "a51");
         assertThat(shard()).isNotSameAs(partial);
         assertThat(hazards.all()).isEmpty();
+    }
+
+    @Test
+    void aLoadStopsAtAFullHeapAndStartsOverLater() {
+        for (int i = 0; i < 1_000; i++) {
+            add("a");
+        }
+        answers.clear();
+        heapIsFull = true;
+        log.electedAt(2);
+        runtime.elected(0, 2, shard -> CoordinatorResult.NOTHING);
+        runBackground();
+        CounterShard partial = shards.get(1);
+        add("a");
+        assertThat(hazards.all()).singleElement().asString().contains("the heap is nearly full", "MOLDAU_HEAP");
+
+        heapIsFull = false;
+        advance(10_000);
+        add("a");
+
+        assertThat(answers).containsExactly("COORDINATOR_LOAD_IN_PROGRESS", "a1001");
+        assertThat(shard()).isNotSameAs(partial);
+        assertThat(hazards.all()).isEmpty();
+    }
+
+    @Test
+    void aSmallShardLoadsDespiteAFullHeap() {
+        add("a");
+        heapIsFull = true;
+        log.electedAt(2);
+        runtime.elected(0, 2, shard -> CoordinatorResult.NOTHING);
+        runBackground();
+        add("a");
+
+        assertThat(answers).containsExactly("a1", "a2");
     }
 
     @Test

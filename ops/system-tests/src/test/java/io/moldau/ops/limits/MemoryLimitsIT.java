@@ -90,6 +90,25 @@ class MemoryLimitsIT {
     }
 
     @Test
+    void offsetsThatDoNotFitASmallerHeapCostOnlyTheirCoordinators() {
+        try (var node = new StrainedNode(Map.of("MOLDAU_HEAP", "512m"), folder)) {
+            try (var client = node.connect()) {
+                new Progress().untilRefused(Growth.OFFSETS, client);
+            }
+
+            node.restartWithHeap("64m");
+            StrainedNode.await("the remedy", () -> node.output().contains("with a larger MOLDAU_HEAP"));
+            assertThat(node.output()).doesNotContain("OutOfMemoryError").contains("kind=coordinator_load_failed");
+            try (var client = node.connect()) {
+                Growth.fill(client, Growth.TOPIC, Growth.PARTITIONS_OF_TOPIC);
+            }
+
+            node.restartWithHeap("512m");
+            node.serveQuietClient();
+        }
+    }
+
+    @Test
     @RunsIn(Part.LIMITS)
     void smallRequestsThatDecodeToTooMuchAreRefused() {
         try (var node = new StrainedNode(SMALL_HEAP, folder)) {

@@ -87,6 +87,11 @@ final class StrainedNode implements AutoCloseable {
         process = process.startAgain();
     }
 
+    void restartWithHeap(String size) {
+        process.kill();
+        process = process.startAgain(Map.of("MOLDAU_HEAP", size));
+    }
+
     String output() {
         return process.output();
     }

@@ -138,7 +138,11 @@ public final class NodeProcess implements AutoCloseable {
 
     /// Starts the same node again on the same port and data; it must have ended before.
     public NodeProcess startAgain() {
-        return startAndAwait(data, bootstrap, words, environment);
+        return startAgain(environment);
+    }
+
+    public NodeProcess startAgain(Map<String, String> variables) {
+        return startAndAwait(data, bootstrap, words, variables);
     }
 
     @Override
