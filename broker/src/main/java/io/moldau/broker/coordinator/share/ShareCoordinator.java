@@ -53,7 +53,18 @@ public final class ShareCoordinator implements AutoCloseable {
             Supplier<MetadataImage> image,
             Pruner pruner,
             int defaultPartitions) {
-        this(config, services, image, pruner, _ -> {}, defaultPartitions, CoordinatorMemory.unlimited());
+        this(config, services, image, pruner, defaultPartitions, CoordinatorMemory.unlimited());
+    }
+
+    /// Without an fsync of the record that says where a group begins.
+    public ShareCoordinator(
+            ShareCoordinatorConfig config,
+            CoordinatorRuntime.Services services,
+            Supplier<MetadataImage> image,
+            Pruner pruner,
+            int defaultPartitions,
+            CoordinatorMemory memory) {
+        this(config, services, image, pruner, _ -> {}, defaultPartitions, memory);
     }
 
     /// @param fsync of a partition of [ShareStateTopic#NAME]; called inside a shard, so it must hand the work on
