@@ -229,7 +229,7 @@ final class ShareStateShard implements CoordinatorShard {
     }
 
     /// For the record that says where a group begins. If a power loss takes a later one, records are delivered again;
-    /// without this one, the group would begin again at the log's end. A write that has timed out is in the log too.
+    /// without this one, the group would begin again at the log's end. A timed-out write is in the log too.
     private <A> Reply<A> withFsync(Reply<A> reply) {
         return result -> {
             fsync.run();
