@@ -4,6 +4,8 @@ import io.moldau.common.ApiException;
 import io.moldau.common.Uuid;
 import io.moldau.log.LogMoves;
 import io.moldau.log.PartitionLog;
+import io.moldau.log.clean.CleaningPace;
+import io.moldau.log.scrub.LogScrub;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.StorageException;
 import java.io.IOException;
@@ -20,6 +22,9 @@ import org.slf4j.LoggerFactory;
 final class DuplicateLogs {
 
     private static final Logger LOG = LoggerFactory.getLogger(DuplicateLogs.class);
+
+    /// The start waits for this read. The source of a larger move is set aside unverified.
+    private static final long MAX_VERIFIED_BYTES = 1L << 30;
 
     /// The log start only rises, so it orders two logs with the same end.
     private static final Comparator<PartitionLog> BY_OFFSETS =
@@ -172,7 +177,28 @@ final class DuplicateLogs {
                         () -> earlier.topicId().equals(later.topicId())
                                 && (earlier.logStartOffset() >= later.logStartOffset() || mayHaveCrashed(earlier))
                                 && earlier.logEndOffset() <= later.logEndOffset()
-                                && lastEpoch(earlier) <= lastEpoch(later));
+                                && lastEpoch(earlier) <= lastEpoch(later)
+                                && hasLastRecordOf(later, earlier)
+                                && isIntact(later));
+    }
+
+    /// A log that was truncated after the move can have other records at the same offsets.
+    private static boolean hasLastRecordOf(PartitionLog log, PartitionLog other) {
+        return isEmpty(other)
+                || log.logStartOffset() >= other.logEndOffset()
+                || log.epochForOffset(other.logEndOffset() - 1) == lastEpoch(other);
+    }
+
+    /// Opening a log verifies only its end, and the failure that interrupted the move may have corrupted the rest.
+    private static boolean isIntact(PartitionLog log) {
+        try {
+            return log.view().sizeInBytes() <= MAX_VERIFIED_BYTES
+                    && new LogScrub(CleaningPace.UNBOUNDED).scrub(log) >= 0
+                    && log.damages().isEmpty();
+        } catch (IOException e) {
+            LOG.warn("A moved log cannot be verified partition={}", log.topicPartition(), e);
+            return false;
+        }
     }
 
     /// The source of an interrupted move can lose its log start. After a clean stop, someone has put the folder there.

@@ -497,6 +497,54 @@ class LogDirMovesTest {
         assertThat(machine.log().abortedTransactions(0, 3)).containsExactly(new AbortedTransaction(2, 0));
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "none",
+                "first deleted",
+                "middle deleted",
+                "middle emptied",
+                "middle shortened",
+                "middle corrupt",
+                "active corrupt",
+                "diverged"
+            })
+    void aSourceThatACrashLeftIsDeletedOnlyIfItsCopyHasItsRecords(String fault) throws IOException {
+        var machine = new Machine(1);
+        for (int i = 0; i < 9; i++) {
+            if (i == 3 || i == 6) {
+                machine.log().roll();
+            }
+            machine.append("value " + i);
+        }
+        machine.dirs.flushAll();
+        var move = machine.begin(SECOND);
+        IntStream.range(0, 10).forEach(_ -> step(move));
+        move.prepare();
+        assertThat(move.swap()).isNotNull();
+        if (fault.equals("diverged")) {
+            machine.log().truncateTo(8);
+            machine.append(batch("key", "other 8"), AppendOrigin.CLIENT, 2);
+        }
+        machine.storage.killProcess();
+        Path middle = SECOND.resolve("topic-0/00000000000000000003.log");
+        byte[] bytes = machine.storage.readAll(middle);
+        switch (fault) {
+            case "first deleted" -> machine.storage.delete(middle.resolveSibling("00000000000000000000.log"));
+            case "middle deleted" -> machine.storage.delete(middle);
+            case "middle emptied" -> machine.storage.overwrite(middle, new byte[0]);
+            case "middle shortened" -> machine.storage.overwrite(middle, Arrays.copyOf(bytes, bytes.length / 3));
+            case "middle corrupt" -> machine.storage.flipTwoBits(middle, 65);
+            case "active corrupt" -> machine.storage.flipTwoBits(middle.resolveSibling("00000000000000000006.log"), 65);
+            default -> {}
+        }
+
+        machine.dirs = machine.open(FIRST, SECOND);
+
+        assertThat(machine.directoriesOf("-delete")).hasSize(fault.equals("none") ? 1 : 0);
+        assertThat(machine.directoriesOf("-stray")).hasSize(fault.equals("none") ? 0 : 1);
+    }
+
     private enum Crash {
         KILL,
         POWER_LOST,
