@@ -10,8 +10,12 @@ import io.moldau.log.PartitionLog;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
+import io.moldau.wire.record.BatchBuilder;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +63,35 @@ class UnreadableReplicaTest {
 
             assertThat(produce(cluster, 1)).isOne();
             await(() -> cluster.hazards(2).count(Hazard.NO_COMPLETE_REPLICA) == 0);
+        }
+    }
+
+    @Test
+    void aSoleReplicaThatLackedTheSpaceForItsTailServesWhenThereIsSome() throws Exception {
+        try (TestCluster cluster = start(List.of(2))) {
+            produce(cluster, 1);
+            String topicId = log(cluster).topicId().toString();
+            cluster.stop(2);
+            // As a power loss leaves a flushed topic: a torn batch, and an intact one after it.
+            Files.writeString(data.resolve("node-2/moldau-flushed-topics"), topicId);
+            Files.delete(data.resolve("node-2/.kafka_cleanshutdown"));
+            ByteBuffer intact = new BatchBuilder()
+                    .baseOffset(2)
+                    .append(0, null, new byte[2_000_000])
+                    .build();
+            try (var file = FileChannel.open(segment(), StandardOpenOption.APPEND)) {
+                file.write(new ByteBuffer[] {ByteBuffer.allocate(1_000), intact});
+            }
+            disk.leave(1_000_000);
+            cluster.start();
+            await(() ->
+                    cluster.hazards(2).all().stream().anyMatch(it -> it.text().contains("no space to set aside")));
+
+            disk.leave(1L << 40);
+
+            assertThat(produce(cluster, 1)).isOne();
+            await(() -> cluster.hazards(2).count(Hazard.NO_COMPLETE_REPLICA) == 0);
+            await(() -> cluster.hazards(2).count(Hazard.STRAY_LOGS) == 1);
         }
     }
 

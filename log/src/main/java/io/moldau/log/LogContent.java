@@ -9,7 +9,6 @@ import io.moldau.log.scrub.SegmentCheck;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.storage.CorruptLogException;
-import io.moldau.log.storage.DiskCheck;
 import io.moldau.log.storage.DiskException;
 import io.moldau.log.storage.OutOfDescriptorsException;
 import java.io.IOException;
@@ -54,7 +53,7 @@ final class LogContent {
     private volatile long highWatermark;
     private volatile @Nullable String refusal;
     private volatile boolean refusedWithKnownEnd;
-    private volatile @Nullable UnreadableFile unreadable;
+    private volatile @Nullable OpenObstacle obstacle;
 
     // Under the lock.
     private int truncations;
@@ -173,11 +172,16 @@ final class LogContent {
     /// See [PartitionLog#unreadableFile].
     @Nullable
     Path unreadableFile() {
-        return refusal() != null && unreadable instanceof UnreadableFile file ? file.path() : null;
+        return refusal() != null && obstacle instanceof OpenObstacle it && it.isReadError() ? it.path() : null;
+    }
+
+    /// See [PartitionLog#awaitsRetry].
+    boolean awaitsRetry() {
+        return refusal() != null && obstacle != null;
     }
 
     boolean wasUnreadable() {
-        return unreadable != null;
+        return obstacle != null;
     }
 
     // ---- opening
@@ -201,9 +205,14 @@ final class LogContent {
 
     /// See [PartitionLog#retryOpen].
     void retryOpen() {
-        var file = unreadable;
-        // Without the lock, which requests take: a read of a bad sector can take seconds.
-        if (file == null || DiskCheck.hasReadError(environment.storage(), file.path())) {
+        var cause = obstacle;
+        try {
+            // Without the lock, which requests take: a read of a bad sector can take seconds.
+            if (cause == null || !cause.hasEnded(environment.storage())) {
+                return;
+            }
+        } catch (IOException e) {
+            LOG.debug("Could not read the free disk space partition={}", partition(), e);
             return;
         }
         lock();
@@ -212,14 +221,14 @@ final class LogContent {
             if (state.open() || home.isRetired()) {
                 return;
             }
-            if (file.hasLogChanged(environment.storage())) {
-                unreadable = null;
-                refusal = "The files in '" + home.directory() + "' were changed after a read error. Restart the broker"
-                        + " when they are complete. " + CorruptLogException.KEEP_FILES;
+            if (cause.hasLogChanged(environment.storage())) {
+                obstacle = null;
+                refusal = "The files in '" + home.directory() + "' were changed while the log was offline."
+                        + " Restart the broker when they are complete. " + CorruptLogException.KEEP_FILES;
                 LOG.warn("A log is offline until the next start partition={} reason={}", partition(), refusal);
             } else {
                 openFiles();
-                LOG.info("A log is online again after a transient read error partition={}", partition());
+                LOG.info("A refused log is online again partition={}", partition());
             }
         } catch (IOException e) {
             throw home.unlessFull(e);
@@ -272,17 +281,18 @@ final class LogContent {
                 recoveryPoint);
     }
 
-    /// Requests do not read a refused log again. Only a read error can end while the process runs.
+    /// Requests do not read a refused log again. Only an [OpenObstacle] can end while the process runs.
     private LoadedLog load() throws IOException {
         try {
             return loadUnlessUnreadable();
         } catch (CorruptLogException e) {
-            unreadable = e.getCause() instanceof DiskException disk
-                    ? UnreadableFile.of(environment.storage(), disk.file())
-                    : null;
+            var cause = OpenObstacle.of(environment.storage(), e);
+            obstacle = cause;
             LOG.error(
                     "A log is offline until {} partition={} reason={}",
-                    unreadable == null ? "the next start" : "its file can be read",
+                    cause == null
+                            ? "the next start"
+                            : cause.isReadError() ? "its file can be read" : "disk space is freed",
                     partition(),
                     e.getMessage());
             refusedWithKnownEnd = viewKnown && hasNoRecordsAfterItsEnd();

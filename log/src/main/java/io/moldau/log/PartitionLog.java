@@ -229,12 +229,17 @@ public final class PartitionLog implements ScrubbedLog {
         return content.unreadableFile();
     }
 
-    /// Whether it has an [#unreadableFile], or has been opened since it had one.
+    /// Whether the cause of its [#refusal] can end while the process runs: a read error, or a lack of disk space.
+    public boolean awaitsRetry() {
+        return content.awaitsRetry();
+    }
+
+    /// Whether it [#awaitsRetry], or has been opened since it did.
     public boolean wasUnreadable() {
         return content.wasUnreadable();
     }
 
-    /// Opens the log if all of its [#unreadableFile] can be read now, and no segment was changed. Waits for the disk.
+    /// Opens a log that [#awaitsRetry] if the cause has ended, and no segment was changed. Waits for the disk.
     public void retryOpen() {
         content.retryOpen();
     }

@@ -394,12 +394,13 @@ public final class PartitionRegistry implements AutoCloseable {
                                 && logs.stalled().contains(log.logDir())));
     }
 
-    /// A corrupt log is not read again while the process runs, so a retry cannot succeed. An unreadable one is.
+    /// A corrupt log is not read again while the process runs, so a retry cannot succeed. One that was
+    /// unreadable or lacked disk space is.
     private boolean isRefused(TopicIdPartition id) {
         return logs.get(id.topicPartition()) instanceof PartitionLog log
                 && log.topicId().equals(id.topicId())
                 // In this order, since the log may be opened in between.
-                && log.unreadableFile() == null
+                && !log.awaitsRetry()
                 && log.refusal() != null;
     }
 

@@ -6,6 +6,7 @@ import io.moldau.common.Uuid;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.recovery.DiscardedTail;
 import io.moldau.log.recovery.PartitionMetadataFile;
+import io.moldau.log.recovery.TailSpaceException;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.space.DirectorySpace;
@@ -135,11 +136,13 @@ final class DiscardedTails {
         Path folder;
         synchronized (unfinishedLock) {
             int bytes = tail.bytesToCopy();
-            long small = Math.min(SMALL_COPY_BYTES, storage.usableBytes(logDir) / SMALL_COPY_DIVISOR);
-            if (bytes <= small) {
+            if (isSmall(bytes)) {
                 claim.add(bytes);
             } else if (!claim.tryAdd(bytes, space.bytesToNextMark())) {
-                throw lacksSpace(tail);
+                CorruptLogException refusal = lacksSpace(tail, ". The broker retries. A restart");
+                refusal.initCause(new TailSpaceException(
+                        tail.segment().path(), () -> isSmall(bytes) || bytes <= space.bytesToNextMark()));
+                throw refusal;
             }
             folder = moveToStray(id, tail, nowMs);
         }
@@ -149,6 +152,10 @@ final class DiscardedTails {
                 id.topicPartition(),
                 tail.offset(),
                 folder);
+    }
+
+    private boolean isSmall(int bytes) throws IOException {
+        return bytes <= Math.min(SMALL_COPY_BYTES, storage.usableBytes(logDir) / SMALL_COPY_DIVISOR);
     }
 
     private Path moveToStray(TopicIdPartition id, DiscardedTail tail, long nowMs) throws IOException {
@@ -167,18 +174,18 @@ final class DiscardedTails {
             storage.syncDirectory(folder);
         } catch (IOException e) {
             storage.deleteTree(unfinished);
-            throw DiskException.isFull(e) ? lacksSpace(tail) : e;
+            // Not retried: under a quota that the free space does not show, each attempt would fill the disk.
+            throw DiskException.isFull(e) ? lacksSpace(tail, ", and restart the broker. The restart") : e;
         }
         return folder;
     }
 
-    private CorruptLogException lacksSpace(DiscardedTail tail) throws IOException {
+    private CorruptLogException lacksSpace(DiscardedTail tail, String nextStep) throws IOException {
         long missing = 2L * tail.bytesToCopy() + Math.max(0, -space.spareBytes());
         return new CorruptLogException("'" + tail.segment().path() + "' is corrupt at byte " + tail.position()
                 + ", and there is no space to set aside the records after it, which may have been acknowledged."
-                + " Free another " + missing + " bytes in " + logDir + ", unless a purge of the trash has done so,"
-                + " and restart the broker."
-                + " The restart discards them unless the topic has moldau.durability=flushed. "
+                + " Free another " + missing + " bytes in " + logDir + ", unless a purge of the trash has done so"
+                + nextStep + " discards them unless the topic has moldau.durability=flushed. "
                 + CorruptLogException.KEEP_FILES);
     }
 

@@ -86,7 +86,7 @@ public final class LogScrubber {
 
     // ---- mending
 
-    /// Repairs one corrupt segment or retries one unreadable log, if its back-off has ended.
+    /// Repairs one corrupt segment or retries one refused log, if its back-off has ended.
     ///
     /// @return whether there was one
     public boolean mendNext(SoundRecords source, CleaningPace pace) {
@@ -99,7 +99,7 @@ public final class LogScrubber {
             var partition = log.topicPartition();
             var retry = retries.get(partition);
             boolean due = retry == null || nowMs >= retry.atMs();
-            if (due && log.unreadableFile() != null) {
+            if (due && log.awaitsRetry()) {
                 retryOpen(log);
                 return true;
             }
@@ -129,7 +129,7 @@ public final class LogScrubber {
         }
         retries.keySet().removeIf(partition -> {
             var log = dirs.get(partition);
-            return log == null || (log.damages().isEmpty() && log.unreadableFile() == null);
+            return log == null || (log.damages().isEmpty() && !log.awaitsRetry());
         });
         unreadableSince.keySet().removeIf(segment -> !retries.containsKey(segment.partition()));
         return false;
@@ -140,6 +140,8 @@ public final class LogScrubber {
             log.retryOpen();
             if (log.unreadableFile() instanceof Path file) {
                 later(log, "'" + file + "' is still unreadable");
+            } else if (log.awaitsRetry()) {
+                later(log, "there is still no space to set its tail aside");
             } else {
                 retries.remove(log.topicPartition());
             }

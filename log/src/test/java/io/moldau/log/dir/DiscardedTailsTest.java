@@ -9,6 +9,8 @@ import io.moldau.log.LogConfig;
 import io.moldau.log.LogMetrics;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.append.AppendOrigin;
+import io.moldau.log.clean.CleaningPace;
+import io.moldau.log.scrub.SoundRecords;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.space.DirectorySpace;
 import io.moldau.log.space.MarkSettings;
@@ -23,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -199,6 +202,59 @@ class DiscardedTailsTest {
         LogDirs dirs = open();
         assertThat(dirs.getOrCreate(PARTITION, CONFIG).refusal()).isNull();
         assertThat(strayBytes(dirs)).isEqualTo(400_000);
+    }
+
+    @Test
+    void aLogThatLackedTheSpaceForItsTailOpensWhenThereIsSome() throws IOException {
+        LogDirs dirs = openWithLargeTail(880_000);
+        PartitionLog log = Objects.requireNonNull(dirs.get(PARTITION.topicPartition()));
+
+        assertThat(retry(dirs)).isTrue();
+        assertThat(log.refusal()).contains("no space");
+        assertThat(storage.size(FIRST)).isEqualTo(400_000);
+
+        storage.capacity(880_000 + 800_000);
+        assertThat(retry(dirs)).as("during the back-off").isFalse();
+        time.advanceMillis(5_000);
+        assertThat(retry(dirs)).isTrue();
+
+        assertThat(log.refusal()).isNull();
+        assertThat(log.logEndOffset()).isZero();
+        assertThat(strayBytes(dirs)).isEqualTo(400_000);
+    }
+
+    @Test
+    void thatLogIsNotOpenedWhileItsFileIsBeingRestored() throws IOException {
+        LogDirs dirs = openWithLargeTail(880_000);
+        storage.overwrite(FIRST, Arrays.copyOf(storage.readAll(FIRST), 3_000));
+        storage.capacity(880_000 + 800_000);
+
+        assertThat(retry(dirs)).isTrue();
+
+        assertThat(dirs.logs().iterator().next().refusal()).contains("Restart the broker when they are complete");
+        assertThat(storage.size(FIRST)).isEqualTo(3_000);
+    }
+
+    @Test
+    void aCopyThatFailedUnderAQuotaIsNotRetried() throws IOException {
+        storage.quota(600_000);
+        LogDirs dirs = openWithLargeTail(100_000_000);
+
+        assertThat(dirs.logs().iterator().next().refusal()).contains("no space", "restart the broker");
+        assertThat(retry(dirs)).isFalse();
+    }
+
+    private LogDirs openWithLargeTail(long capacity) throws IOException {
+        flushed = true;
+        writeAndLosePower(3);
+        storage.flipBit(FIRST, 8L * 1000);
+        storage.overwrite(FIRST, Arrays.copyOf(storage.readAll(FIRST), 400_000));
+        storage.capacity(capacity);
+        return open();
+    }
+
+    private static boolean retry(LogDirs dirs) {
+        return dirs.scrubber().mendNext(SoundRecords.NONE, CleaningPace.UNBOUNDED);
     }
 
     @ParameterizedTest
