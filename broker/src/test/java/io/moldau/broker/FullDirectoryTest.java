@@ -106,6 +106,31 @@ class FullDirectoryTest {
     }
 
     @Test
+    void aShortageThatRetentionCannotEndPurgesTheTrash() throws Exception {
+        var storage = new BreakableStorage();
+        try (var cluster = TestCluster.combined(data, 1).storage(1, storage)) {
+            cluster.set(1, "moldau.storage.full.bytes", "10000000").set(1, "moldau.storage.short.bytes", "20000000");
+            cluster.start();
+            try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
+                    var producer = producer(cluster.bootstrapServers(), 60_000)) {
+                admin.createTopics(List.of(new NewTopic("t", 1, (short) 1)))
+                        .all()
+                        .get();
+                producer.send(new ProducerRecord<>("t", "deleted")).get();
+                admin.deleteTopics(List.of("t")).all().get();
+            }
+            Node node = cluster.node(1);
+            Await.until(
+                    "the log to be in the trash",
+                    () -> !node.logDirs().trash().logs().isEmpty());
+
+            storage.leave(15_000_000);
+
+            Await.until("the purge", () -> node.metadata().image().trash().isEmpty());
+        }
+    }
+
+    @Test
     void aBrokerHasFoundItsQuotaWhenItIsReady() throws Exception {
         var storage = new BreakableStorage();
         storage.quotaPerFile(1_000_000);

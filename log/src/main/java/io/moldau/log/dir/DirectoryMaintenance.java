@@ -53,6 +53,9 @@ final class DirectoryMaintenance {
     private long nextPressedRetentionMs = Long.MIN_VALUE;
     private long nextProducerExpiryMs;
 
+    /// Retention has run during a shortage of space, and its segments may not all be deleted yet.
+    private boolean cleaningUp;
+
     DirectoryMaintenance(
             LogDirs dirs, LogDirectory directory, LogDirsConfig config, Time time, Runnable afterRetention) {
         long nowMs = time.milliseconds();
@@ -94,6 +97,7 @@ final class DirectoryMaintenance {
         if (scheduleMs >= nextRetentionMs || scheduleMs >= nextPressedRetentionMs && dirs.isShortOfSpace()) {
             nextRetentionMs = Durations.afterMs(scheduleMs, config.retentionCheckIntervalMs());
             nextPressedRetentionMs = scheduleMs + PRESSED_RETENTION_MS;
+            cleaningUp = directory.space().level() != SpaceLevel.AMPLE;
             runRetention(nowMs);
             saveBeforeDeletions();
         }
@@ -104,6 +108,10 @@ final class DirectoryMaintenance {
         }
         advanceRecoveryPoints();
         deleteDoomed(nowMs);
+        if (cleaningUp && here(dirs.watchedLogs()).stream().noneMatch(log -> log.hasDoomedFiles(ANY_TIME))) {
+            cleaningUp = false;
+            directory.space().noteCleanup();
+        }
     }
 
     private List<PartitionLog> here(Collection<PartitionLog> logs) {

@@ -82,6 +82,8 @@ public final class DirectorySpace {
     private volatile SpaceLevel confirmed = SpaceLevel.AMPLE;
 
     private volatile boolean deletesEarly;
+    private volatile boolean cleanedUp;
+    private volatile boolean shortAfterCleanup;
     private volatile boolean nearReserve;
     private volatile boolean untested;
     private volatile long timesFull;
@@ -354,9 +356,11 @@ public final class DirectorySpace {
             if (deviceId.isEmpty()) {
                 deviceId = storage.deviceId(path);
             }
+            // First, or the free space could be from before the cleanup.
+            boolean afterCleanup = cleanedUp;
             long usable = storage.usableBytes(path);
             long total = storage.totalBytes(path);
-            return decide(marks(total), usable, total, marksKnown, nowMs);
+            return decide(marks(total), usable, total, marksKnown, afterCleanup, nowMs);
         } catch (IOException e) {
             // Whoever writes there will be told; this is not the place to judge a disk.
             LOG.debug("Could not read the free disk space path={}", path, e);
@@ -390,6 +394,16 @@ public final class DirectorySpace {
     /// no time to wait. Only that justifies deleting records early.
     public boolean isConfirmedShort() {
         return deletesEarly;
+    }
+
+    /// Whether it [#isConfirmedShort] although its expired segments have been deleted, or have had their time for that.
+    public boolean needsTrash() {
+        return deletesEarly && shortAfterCleanup;
+    }
+
+    /// Retention has run during this shortage, and the files that it removed are gone.
+    public void noteCleanup() {
+        cleanedUp = true;
     }
 
     /// Whether the level is ample, or short only by its hysteresis.
@@ -467,7 +481,8 @@ public final class DirectorySpace {
         return settings.reserveBytes() < 0 ? marks.withReserveFor(logCount, totalBytes) : marks;
     }
 
-    private synchronized State decide(SpaceMarks marks, long usable, long total, boolean marksKnown, long nowMs)
+    private synchronized State decide(
+            SpaceMarks marks, long usable, long total, boolean marksKnown, boolean afterCleanup, long nowMs)
             throws IOException {
         // Further failures do not extend the wait: only the check at its end renews the limit for commits.
         if (ranOut && fullUntilMs == Long.MIN_VALUE) {
@@ -520,6 +535,14 @@ public final class DirectorySpace {
         }
         State now = new State(level, usable, total, held > 0 && reserve.hasMore(), before.overBudget());
         confirm(withoutCopies, certain, freeWithoutCopies, nowMs);
+        // Logs have no retention before the metadata is loaded.
+        if (level == SpaceLevel.AMPLE || !marksKnown) {
+            cleanedUp = false;
+            shortAfterCleanup = false;
+        } else if ((afterCleanup && !waiting) || shortMs == CLEANUP_MS) {
+            // The wait after a failed write says nothing about the space that the cleanup has freed.
+            shortAfterCleanup = true;
+        }
         state = now;
         boolean waitsForTest = !reserving && lacking > 0 && !now.reserveHeld();
         // The reported free space may then hide a quota, so it can only lower the limit.

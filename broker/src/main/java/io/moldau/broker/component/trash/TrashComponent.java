@@ -113,7 +113,7 @@ public final class TrashComponent implements Component, MetadataPublisher {
             return Set.of();
         }
         return logs.trash().logs().stream()
-                .filter(log -> log.space().isConfirmedShort())
+                .filter(log -> log.space().needsTrash())
                 .map(PartitionLog::topicId)
                 .collect(Collectors.toSet());
     }
