@@ -2,6 +2,7 @@ package io.moldau.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.component.tier.TierNames;
 import io.moldau.broker.lifecycle.PositionFile;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.log.dir.RunMarks;
@@ -106,15 +107,103 @@ class RestoredTierTest {
         assertThat(keys()).isEqualTo(keysFrom(0));
     }
 
+    /// No broker has seen the lost metadata, so its leader epochs and producer ids are used again.
     @Test
     void anEmptyReplicaThatCannotReadItsTierIsAHazard() throws Exception {
         awaitDeletion(writeAroundACopy("orders", 1));
+
+        restoreWithAnEmptyBroker();
+
+        awaitStall("orders-0 is offline");
+    }
+
+    @Test
+    void anEmptyReplicaContinuesAfterTheLaterPiecesIfItsManifestIsDeleted() throws Exception {
+        awaitDeletion(writeAroundACopy("orders", 1));
+        long uploaded = pointer().endOffset();
         stop();
         Files.move(data.resolve("node-1").resolve("orders-0"), data.resolve("lost-replica"));
 
         restoreStopped();
+        Await.until("the tier is rebuilt", WAIT, () -> pointer().endOffset() >= uploaded);
+        written = (int) pointer().endOffset();
+        writeToTier(ORDERS);
 
-        awaitStall("orders-0 is offline");
+        assertThat(keys()).isEqualTo(keysFrom(0));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({"the pointer has records, orders", "the pointer has none, other"})
+    void piecesThatAnEmptyBrokerDoesNotContinueStayUntilTheirOffsetsAreDeleted(String pointer, String firstTopic)
+            throws Exception {
+        writeAroundACopy(firstTopic, 600_000);
+        List<Path> pieces = piecesOfOrders();
+        cluster.set(1, "moldau.tier.delete.delay.ms", "1");
+
+        restoreWithAnEmptyBroker();
+        Await.until("the store is shared", WAIT, () -> cluster.hazards(1).count(Hazard.TIER_STORE_SHARED) == 1);
+        for (Path object : objects("")) {
+            if (object.getFileName().toString().startsWith("position-")) {
+                Files.deleteIfExists(object);
+            }
+        }
+        awaitSweep(pieces.getFirst());
+        assertThat(pieces).as("beyond the log's end").allMatch(Files::exists);
+
+        written = (int) pointer().endOffset();
+        writeToTier(ORDERS);
+        writeToTier(ORDERS);
+        awaitSweep(pieces.getFirst());
+        assertThat(pieces).as("at offsets that have other records now").allMatch(Files::exists);
+
+        deleteRecordsBefore(written);
+        awaitDeletion(pieces);
+    }
+
+    @Test
+    void aSecondUploadOfRecordsThatTheTierHasIsSwept() throws Exception {
+        writeAroundACopy("orders", 1);
+        Path records = piecesOfOrders().getFirst();
+        String name = records.getFileName().toString().replace(".log", "");
+        Path second = records.resolveSibling(orphanName(records) + ".log");
+        Path index = records.resolveSibling(orphanName(records) + ".index");
+        stop();
+        Files.copy(records, second);
+        Files.copy(records.resolveSibling(name + ".index"), index);
+
+        cluster.start();
+
+        awaitDeletion(List.of(second, index));
+    }
+
+    private List<Path> piecesOfOrders() throws Exception {
+        MetadataImage image = cluster.node(1).metadata().image();
+        Path folder = data.resolve("store")
+                .resolve(TierNames.partition(
+                        image.tiers().storeId(),
+                        Objects.requireNonNull(image.topics().topic("orders")).id(),
+                        0));
+        return objects(".log").stream().filter(it -> it.startsWith(folder)).toList();
+    }
+
+    /// Of the first leader epoch, and in no manifest.
+    private static String orphanName(Path sibling) {
+        return sibling.getFileName().toString().split("-", -1)[0] + "-0-0-0";
+    }
+
+    /// Twice, because the deletions of the first sweep may still be under way.
+    private static void awaitSweep(Path sibling) throws Exception {
+        for (int i = 0; i < 2; i++) {
+            awaitDeletion(List.of(Files.createFile(sibling.resolveSibling(orphanName(sibling) + ".log"))));
+        }
+    }
+
+    private void restoreWithAnEmptyBroker() throws Exception {
+        stop();
+        Files.move(data.resolve("node-9"), data.resolve("lost"));
+        Files.move(data.resolve("backup"), data.resolve("node-9"));
+        Files.move(data.resolve("node-1"), data.resolve("lost-broker"));
+        cluster.start();
     }
 
     @Test

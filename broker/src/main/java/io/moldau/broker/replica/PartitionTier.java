@@ -134,7 +134,10 @@ public record PartitionTier(Partition partition) {
 
     /// Replaces a follower's log by an empty one at the tier's end.
     public void startAtEnd(FollowerTerm term, FollowerCallback callback) {
-        TierPointer tier = pointer();
+        startAtEnd(pointer(), term, callback);
+    }
+
+    private void startAtEnd(TierPointer tier, FollowerTerm term, FollowerCallback callback) {
         RemoteLog remote = partition.services.remote().get();
         if (remote == null) {
             fail(callback, "this broker has no store");
@@ -191,11 +194,24 @@ public record PartitionTier(Partition partition) {
 
     /// An elected replica that [#conflicts] leads once it has started again at the tier's end. Call until it does.
     public void resumeElection() {
-        PartitionRegistration elected = partition.deferredElection;
-        if (elected == null || !partition.restartingAtTier.compareAndSet(false, true)) {
+        if (partition.deferredElection instanceof PartitionRegistration elected) {
+            resumeElection(elected, pointer());
+        }
+    }
+
+    /// The same at the end of a pointer that is not committed, and only for the election of that epoch.
+    public void resumeElection(TierPointer tier, int leaderEpoch) {
+        if (partition.deferredElection instanceof PartitionRegistration elected
+                && elected.leaderEpoch() == leaderEpoch) {
+            resumeElection(elected, tier);
+        }
+    }
+
+    private void resumeElection(PartitionRegistration elected, TierPointer tier) {
+        if (!partition.restartingAtTier.compareAndSet(false, true)) {
             return;
         }
-        startAtEnd(new FollowerTerm(PartitionRegistration.NO_LEADER, elected.leaderEpoch()), outcome -> {
+        startAtEnd(tier, new FollowerTerm(PartitionRegistration.NO_LEADER, elected.leaderEpoch()), outcome -> {
             partition.blockedElection = outcome instanceof FollowerOutcome.Failed ? elected : null;
             if (outcome instanceof FollowerOutcome.Failed failed) {
                 LOG.warn(

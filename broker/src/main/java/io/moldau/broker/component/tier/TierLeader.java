@@ -52,6 +52,7 @@ final class TierLeader {
     private final UploadQuota quota;
     private final RemovalGate gate;
     private final Partition partition;
+    private final OrphanPieces orphanPieces;
     final int leaderEpoch;
     private final long deleteDelayNanos;
     private final long cleanupRetryNanos;
@@ -96,6 +97,7 @@ final class TierLeader {
         this.tiers = tiers;
         this.ownership = ownership;
         this.partition = partition;
+        this.orphanPieces = new OrphanPieces(tiers.objects(), partition);
         this.leaderEpoch = leaderEpoch;
         this.deleteDelayNanos = TimeUnit.MILLISECONDS.toNanos(deleteDelayMs);
         this.nextSweepNanos = node.time().nanoseconds();
@@ -153,7 +155,7 @@ final class TierLeader {
         if (ownership.mayDelete() && now - nextCleanupNanos >= 0) {
             // Stays set if the store refuses deletions, so that the next steps upload.
             nextCleanupNanos = now + cleanupRetryNanos;
-            collect(tier, image);
+            collect(settings, tier, image);
             nextCleanupNanos = now;
         }
         if (!settings.enabled()) {
@@ -422,7 +424,7 @@ final class TierLeader {
     }
 
     /// Deletes the garbage whose delay is over, and now and then what failed uploads and deposed leaders left.
-    private void collect(TierPointer tier, MetadataImage image) throws StoreException {
+    private void collect(TierSettings settings, TierPointer tier, MetadataImage image) throws StoreException {
         String prefix = tiers.prefix(partition);
         long now = node.time().nanoseconds();
         List<String> due = manifest.garbage().stream()
@@ -441,11 +443,16 @@ final class TierLeader {
                             image.cluster().incarnation(),
                             leaderEpoch,
                             tier.generation());
+            var orphans = new ArrayList<String>();
             tiers.objects().forEach(prefix, entry -> {
                 if (orphan.test(entry.key())) {
-                    keys.add(entry.key());
+                    orphans.add(entry.key());
                 }
             });
+            keys.addAll(
+                    settings.deleting()
+                            ? orphans
+                            : orphanPieces.deletable(orphans, prefix, manifest, tier.startOffset()));
             tiers.objects().abortUploads(prefix, orphan);
         }
         if (!keys.isEmpty()) {

@@ -9,8 +9,10 @@ import io.moldau.metadata.image.TierPointer;
 import io.moldau.wire.record.RecordBatches;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -41,11 +43,8 @@ record TierRebuild(ObjectStore objects, String prefix, TierPointer known, List<P
     ///     if the pieces would start after records that the store still has
     @Nullable
     Found find(long localStart, Predicate<String> eligible) throws StoreException {
-        var names = new TreeSet<String>();
-        objects.forEach(prefix, entry -> names.add(entry.key().substring(prefix.length())));
-        List<String> manifests = names.stream()
-                .filter(name -> TierNames.isManifestAfter(name, known.generation()) && eligible.test(name))
-                .toList();
+        Set<String> names = names();
+        List<String> manifests = laterManifests(names, eligible);
         long end = known.hasRecords() ? Math.max(known.endOffset(), localStart) : localStart;
         List<Piece> later = agreed(manifests, end, names);
         if (later.isEmpty()) {
@@ -70,6 +69,66 @@ record TierRebuild(ObjectStore objects, String prefix, TierPointer known, List<P
         return start > known.endOffset() ? null : new Found(pieces, known.startOffset(), lastEpoch(later.getLast()));
     }
 
+    /// Where a replica without records can start if the pointer's manifest is deleted: at the end of the later pieces.
+    /// Its leader then finds these. Null if that manifest exists, or if the store has no such pieces.
+    ///
+    /// @throws StoreException as [#find] does, also for a manifest that ends earlier and has other records
+    @Nullable
+    TierPointer furthest(Predicate<String> eligible) throws StoreException {
+        Set<String> names = names();
+        if (names.contains(known.manifest())) {
+            return null;
+        }
+        var lastPieces = new TreeMap<String, Piece>();
+        for (String name : laterManifests(names, eligible)) {
+            List<Piece> pieces =
+                    presentTail(TierManifest.read(objects, prefix + name).pieces(), names);
+            if (!pieces.isEmpty() && pieces.getLast().endOffset() >= known.endOffset()) {
+                lastPieces.put(name, pieces.getLast());
+            }
+        }
+        var longest = lastPieces.entrySet().stream()
+                .max(Comparator.comparingLong(it -> it.getValue().endOffset()))
+                .orElse(null);
+        Found found = longest == null ? null : find(longest.getValue().endOffset(), eligible);
+        if (longest == null || found == null) {
+            return null;
+        }
+        // No local log shows which history is this cluster's, so the longer one does not win.
+        for (var other : lastPieces.entrySet()) {
+            Piece last = other.getValue();
+            List<Piece> atItsEnd = found.pieces().stream()
+                    .filter(it -> it.endOffset() == last.endOffset())
+                    .toList();
+            if (last.endOffset() > found.startOffset()
+                    && (atItsEnd.isEmpty() || !haveSameRecords(atItsEnd, List.of(last)))) {
+                throw disagreement(longest.getKey(), other.getKey());
+            }
+        }
+        return new TierPointer(
+                known.generation(), found.startOffset(), found.endOffset(), found.endEpoch(), 0, longest.getKey());
+    }
+
+    private Set<String> names() throws StoreException {
+        var names = new TreeSet<String>();
+        objects.forEach(prefix, entry -> names.add(entry.key().substring(prefix.length())));
+        return names;
+    }
+
+    private List<String> laterManifests(Set<String> names, Predicate<String> eligible) {
+        return names.stream()
+                .filter(name -> TierNames.isManifestAfter(name, known.generation()) && eligible.test(name))
+                .toList();
+    }
+
+    private StoreException disagreement(String one, String other) {
+        return new StoreException(
+                StoreException.Kind.CORRUPT,
+                "The manifests " + one + " and " + other + " in '" + prefix + "' list different pieces"
+                        + " for the same offsets. Move one of them out of the store: that of a copy of the"
+                        + " cluster, or else the older one.");
+    }
+
     /// The longest list of pieces up to the one that reaches `end`. Retention only removes pieces from the start.
     private List<Piece> agreed(List<String> manifests, long end, Set<String> names) throws StoreException {
         List<Piece> longest = List.of();
@@ -85,11 +144,7 @@ record TierRebuild(ObjectStore objects, String prefix, TierPointer known, List<P
             }
             int common = Math.min(longest.size(), pieces.size());
             if (!haveSameRecords(tail(longest, common), tail(pieces, common))) {
-                throw new StoreException(
-                        StoreException.Kind.CORRUPT,
-                        "The manifests " + source + " and " + name + " in '" + prefix + "' list different pieces"
-                                + " for the same offsets. Move one of them out of the store: that of a copy of the"
-                                + " cluster, or else the older one.");
+                throw disagreement(source, name);
             }
             if (pieces.size() > longest.size()) {
                 longest = pieces;

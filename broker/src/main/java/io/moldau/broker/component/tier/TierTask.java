@@ -167,7 +167,7 @@ final class TierTask implements Task {
     }
 
     private void visit(Partition partition) throws StoreException, IOException {
-        partition.tier().resumeElection();
+        resumeElection(partition);
         // The epoch comes first: settings that are read later have every pointer of earlier leaders.
         int epoch = partition.leaderEpoch();
         boolean leads = partition.checkLeader(epoch) == Errors.NONE;
@@ -204,6 +204,27 @@ final class TierTask implements Task {
                 lastUploader = quota.waitNanos() > owed ? partition : lastUploader;
             }
         }
+    }
+
+    /// Restored metadata can name a manifest that is deleted, and only a leader can replace it. Later pieces count only
+    /// if the metadata has skipped their leader epochs and producer ids, which would otherwise be used again.
+    private void resumeElection(Partition partition) throws StoreException {
+        TierPointer tier = partition.tier().pointer();
+        if (partition.tier().isElectionBlocked() && partition.logEndOffset() < tier.endOffset()) {
+            MetadataImage image = node.image();
+            int epoch = partition.leaderEpoch();
+            TierPointer later = new TierRebuild(tiers.objects(), tiers.prefix(partition), tier, List.of())
+                    .furthest(name -> TierNames.predatesRestore(
+                            name,
+                            image.cluster().incarnation(),
+                            image.history().recovery().predecessors(),
+                            epoch));
+            if (later != null) {
+                partition.tier().resumeElection(later, epoch);
+                return;
+            }
+        }
+        partition.tier().resumeElection();
     }
 
     /// Moves the local log start up to the committed start of the whole log.

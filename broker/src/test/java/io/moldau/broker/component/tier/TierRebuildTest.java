@@ -140,6 +140,28 @@ class TierRebuildTest {
         assertThatThrownBy(() -> find(KNOWN, List.of(), 30)).hasMessageContaining("another history");
     }
 
+    @Test
+    void anEmptyReplicaStartsAfterTheLastPieceOnlyIfThePointersManifestIsDeleted() throws Exception {
+        manifest(3, all.subList(0, 3));
+        String last = manifest(4, all);
+        var rebuild = new TierRebuild(objects, PREFIX, KNOWN, List.of());
+
+        assertThat(rebuild.furthest(_ -> true)).isEqualTo(new TierPointer(2, 0, 40, 2, 0, last));
+        assertThat(rebuild.furthest(_ -> false)).isNull();
+
+        new TierManifest(all.subList(0, 2), List.of()).put(objects, PREFIX + KNOWN.manifest());
+        assertThat(rebuild.furthest(_ -> true)).isNull();
+    }
+
+    @Test
+    void anEmptyReplicaDoesNotChooseTheLongerOfTwoHistories() throws Exception {
+        String shorter = manifest(3, List.of(all.get(0), all.get(1), piece(20, 3)));
+        String longer = manifest(4, all);
+
+        assertThatThrownBy(() -> new TierRebuild(objects, PREFIX, KNOWN, List.of()).furthest(_ -> true))
+                .hasMessageContainingAll(shorter, longer);
+    }
+
     @ParameterizedTest(name = "{0}")
     @CsvSource({
         "before a restore, 1, 3, 65536, true",
