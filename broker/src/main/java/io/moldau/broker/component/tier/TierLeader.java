@@ -251,9 +251,14 @@ final class TierLeader {
         }
         if (tier.hasRecords() && !settings.deleting()) {
             throwRebuildFailure();
+            String move = failure.kind() == StoreException.Kind.NOT_FOUND
+                    ? " If moldau.store.url has changed, copy all objects under "
+                            + TierNames.hex(image.tiers().storeId())
+                            + "/ from the old store, and do not empty it before. Otherwise restore"
+                    : " Restore";
             throw new StoreException(
                     failure.kind(),
-                    failure.getMessage() + " Restore that object, or give up the offsets below " + tier.endOffset()
+                    failure.getMessage() + move + " that object, or give up the offsets below " + tier.endOffset()
                             + " with DeleteRecords.",
                     failure);
         }

@@ -17,6 +17,7 @@ import io.moldau.log.store.StoreException;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TierPointer;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -249,6 +250,20 @@ final class TierTask implements Task {
                 e.getMessage());
     }
 
+    /// The marker does not show that a new store has the uploads, because `moldau store adopt` writes only the marker.
+    /// A failure must not skip the leader's step, which reports the cause as a hazard.
+    private boolean isInStore(Partition partition, TierPointer tier) {
+        try {
+            if (tier.hasRecords()) {
+                tiers.objects().get(tiers.prefix(partition) + tier.manifest(), 0, ByteBuffer.allocate(1));
+            }
+            return true;
+        } catch (StoreException e) {
+            failed(partition, e);
+            return false;
+        }
+    }
+
     /// Moves the local log start over segments that are committed to the tier and beyond local retention. The log's own
     /// retention then deletes them.
     ///
@@ -265,6 +280,9 @@ final class TierTask implements Task {
             long start = Math.max(
                     LocalSegments.expiredBelow(settings.local(), segments, uploaded, nowMs), log.localLogStartOffset());
             if (start > log.localLogStartOffset()) {
+                if (!isInStore(partition, tier)) {
+                    return false;
+                }
                 partition.log().advanceLogStartOffset(start);
             }
             // Only closed segments are deleted.

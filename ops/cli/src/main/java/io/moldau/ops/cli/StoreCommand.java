@@ -116,6 +116,10 @@ final class StoreCommand {
                 throw new ToolException(String.valueOf(e.getMessage()), "Run 'moldau store check'.");
             }
             context.print(json, Map.of("url", settings.url()), "Wrote the marker to " + settings.url() + ".");
+            context.note(
+                    "No records were copied. If a topic has uploads, even one in the trash, they are unreadable until"
+                            + " you copy all objects under " + storeId
+                            + "/ from the old store. Do not empty it before.");
             return ClusterCommand.DONE;
         }
     }

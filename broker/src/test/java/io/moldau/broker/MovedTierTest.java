@@ -1,0 +1,150 @@
+package io.moldau.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.common.hazard.Hazard;
+import io.moldau.testing.Await;
+import io.moldau.testing.LiveFiles;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.DoubleAdder;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A new store has the cluster's marker and none of its uploads, as after `moldau store adopt` in place of a copy.
+@RunsIn(Part.CI)
+class MovedTierTest {
+    private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+    private static final Duration WAIT = Duration.ofSeconds(60);
+
+    @TempDir
+    private Path data;
+
+    private TestCluster cluster;
+
+    @BeforeEach
+    void uploadAndMove() throws Exception {
+        String address = "127.0.0.1:" + TestCluster.freePorts(1).getFirst();
+        cluster = new TestCluster(data)
+                .add(
+                        1,
+                        "process.roles",
+                        "broker,controller",
+                        "listeners",
+                        "PLAINTEXT://127.0.0.1:0,CONTROLLER://" + address)
+                .set(1, "controller.quorum.voters", "1@" + address)
+                .set(1, "remote.log.storage.system.enable", "true")
+                .set(1, "remote.log.manager.task.interval.ms", "100")
+                .set(1, "moldau.store.url", "file:" + Files.createDirectories(data.resolve("old")))
+                .start();
+        try (Admin admin = admin();
+                var producer = new KafkaProducer<>(
+                        Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers()),
+                        new StringSerializer(),
+                        new StringSerializer())) {
+            admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1)
+                            .configs(Map.of("remote.storage.enable", "true", "segment.bytes", "1048576"))))
+                    .all()
+                    .get();
+            for (int i = 0; i < 5; i++) {
+                producer.send(new ProducerRecord<>("orders", "x".repeat(400_000)))
+                        .get();
+            }
+        }
+        Await.until("two segments are uploaded", WAIT, () -> offset(OffsetSpec.latestTiered()) == 3);
+        cluster.stop(1);
+        copyToNewStore("marker");
+        cluster.set(1, "moldau.store.url", "file:" + data.resolve("new")).start();
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    @Test
+    void localSegmentsStayUntilTheObjectsAreCopied() throws Exception {
+        var retention = new AlterConfigOp(new ConfigEntry("local.retention.bytes", "1"), AlterConfigOp.OpType.SET);
+        try (Admin admin = admin()) {
+            admin.incrementalAlterConfigs(
+                            Map.of(new ConfigResource(ConfigResource.Type.TOPIC, "orders"), List.of(retention)))
+                    .all()
+                    .get();
+        }
+        double before = errors();
+        Await.until("several rounds have ended", WAIT, () -> errors() > before + 10);
+
+        assertThat(offset(OffsetSpec.earliestLocal())).isZero();
+
+        copyToNewStore("");
+        Await.until("the local segments are deleted", WAIT, () -> offset(OffsetSpec.earliestLocal()) >= 4);
+        Await.until("no hazard", WAIT, () -> stall().isEmpty());
+    }
+
+    @Test
+    void theHazardNamesTheCopyBeforeGivingUpRecords() {
+        Await.until("a hazard", WAIT, () -> stall().isPresent());
+
+        assertThat(stall().orElseThrow()).containsSubsequence("copy all objects under", "old store", "DeleteRecords");
+    }
+
+    private Optional<String> stall() {
+        return cluster.hazards(1).all().stream()
+                .filter(it -> it.kind() == Hazard.TIER_STALLED)
+                .map(it -> it.text())
+                .findFirst();
+    }
+
+    private double errors() {
+        var errors = new DoubleAdder();
+        cluster.node(1)
+                .report((name, value, _) -> errors.add(name.equals("moldau_tier_task_errors_total") ? value : 0));
+        return errors.sum();
+    }
+
+    /// By a rename, because a store shows no partial object.
+    private void copyToNewStore(String suffix) throws Exception {
+        Path old = data.resolve("old");
+        try (var files = LiveFiles.walk(old)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                Path target = data.resolve("new").resolve(old.relativize(file));
+                if (file.toString().endsWith(suffix)) {
+                    Files.createDirectories(target.getParent());
+                    Files.move(Files.copy(file, data.resolve("part")), target, StandardCopyOption.ATOMIC_MOVE);
+                }
+            }
+        }
+    }
+
+    private long offset(OffsetSpec spec) throws Exception {
+        try (Admin admin = admin()) {
+            return admin.listOffsets(Map.of(ORDERS, spec))
+                    .partitionResult(ORDERS)
+                    .get()
+                    .offset();
+        }
+    }
+
+    private Admin admin() {
+        return Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
+    }
+}
