@@ -241,6 +241,11 @@ final class BackupCommand {
             String restore = status.getRestore().getAttempt() == 0
                     ? ""
                     : "\n" + restoreText(status) + "\n" + restoreProblem(status.getRestore());
+            var state = new BackupState(status.getBackup(), status.getRestore());
+            if (state.isRestoring() && !state.restoreProblem().isEmpty()) {
+                restore +=
+                        "\nThe brokers keep trying. To give up this restore, start all nodes again with empty data directories.";
+            }
             var excluded = ExcludedTopics.of(cluster);
             print(json(status, excluded), (backupText(status) + excluded.text() + restore).strip());
             return DONE;

@@ -104,6 +104,10 @@ class LoadingBackupIT {
             assertThat(moldau("backup restore").output())
                     .contains(piece.getFileName().toString());
 
+            Await.until(
+                    "the status names the way out",
+                    Duration.ofSeconds(60),
+                    () -> moldau("backup status").output().contains("empty data directories"));
             Files.move(away, piece);
             awaitRestore();
             assertThat(memory.share(MemoryUse.BACKUP).used()).isZero();
