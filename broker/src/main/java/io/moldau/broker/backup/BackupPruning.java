@@ -7,10 +7,12 @@ import io.moldau.log.store.StoreException.Kind;
 import io.moldau.metadata.message.SavedChain;
 import io.moldau.metadata.message.SavedCut;
 import io.moldau.metadata.message.SavedRange;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Deletes old cuts of one source, and the objects that nothing needs then. It may run beside a backup or a restore.
@@ -41,6 +43,16 @@ public record BackupPruning(BackupStore store, String source, int maxObjects) {
     /// @throws StoreException before anything is deleted, if the newest cut lacks an object; before any record that
     ///     it may refer to is deleted, if a kept cut, checkpoint, pin or page cannot be read
     public Result prune(long sinceMs, long nowMs) throws StoreException {
+        return prune(sinceMs, nowMs, null);
+    }
+
+    /// For a prune that was not given its source, and so may be the job of a copy of the cluster. It also keeps the
+    /// [DivergedCuts], and passes each to `kept`.
+    public Result pruneKeepingDiverged(long sinceMs, long nowMs, Consumer<CutName> kept) throws StoreException {
+        return prune(sinceMs, nowMs, kept);
+    }
+
+    private Result prune(long sinceMs, long nowMs, @Nullable Consumer<CutName> diverged) throws StoreException {
         ObjectStore objects = store.objects();
         List<CutName> cuts = cuts();
         ListedRange first = list("");
@@ -54,7 +66,7 @@ public record BackupPruning(BackupStore store, String source, int maxObjects) {
         for (ListedRange range = first; range != null; range = next(range)) {
             requireComplete(cuts.getFirst(), range);
         }
-        int old = deleteOldCuts(cuts, sinceMs);
+        int old = deleteOldCuts(cuts, sinceMs, diverged);
         objects.forEach(own(BackupStore.RUNNING), checkpoint -> {
             if (nowMs - checkpoint.modifiedMs() > ABANDONED_MS) {
                 objects.delete(List.of(checkpoint.key()));
@@ -101,8 +113,14 @@ public record BackupPruning(BackupStore store, String source, int maxObjects) {
         return due.stream().skip(1).filter(cut -> !cut.equals(complete)).toList();
     }
 
-    private int deleteOldCuts(List<CutName> cuts, long sinceMs) throws StoreException {
-        List<CutName> old = expired(cuts, sinceMs);
+    private int deleteOldCuts(List<CutName> cuts, long sinceMs, @Nullable Consumer<CutName> diverged)
+            throws StoreException {
+        var old = new ArrayList<>(expired(cuts, sinceMs));
+        if (diverged != null && !old.isEmpty()) {
+            List<CutName> kept = DivergedCuts.among(store, old, cuts.getFirst());
+            kept.forEach(diverged);
+            old.removeAll(kept);
+        }
         for (CutName cut : old.reversed()) {
             store.delete(BackupStore.CUTS, cut);
         }

@@ -68,6 +68,31 @@ class BackupPruningTest {
                 .hasMessageContaining("needs level 13");
     }
 
+    @Test
+    void theLastCompleteCutOfAnotherHistoryStaysWithItsRecords() throws Exception {
+        cutEndingAt(new CutName(SOURCE, 1, ENDED), 5);
+        CutName complete = cutEndingAt(new CutName(SOURCE, 2, ENDED), 6);
+        cutEndingAt(new CutName(SOURCE, 3, ENDED).asIncomplete(), 7);
+        CutName incomplete = cutEndingAt(new CutName(SOURCE, 4, ENDED).asIncomplete(), 8);
+        objects.put(BackupStore.CUTS + new CutName(SOURCE, 5, ENDED).path(), new byte[20]);
+        cutEndingAt(new CutName(SOURCE, 6, ENDED), 3);
+        CutName newest = cutEndingAt(new CutName(SOURCE, 7, ENDED), 3);
+        var kept = new ArrayList<CutName>();
+
+        new BackupPruning(store, SOURCE).pruneKeepingDiverged(9, 9, kept::add);
+
+        assertThat(kept).containsExactly(incomplete, complete);
+        assertThat(store.cuts()).containsExactly(newest, incomplete, complete);
+        assertThat(objects.keys()).containsAll(Pieces.keys(PREFIX + "5-" + ENDED));
+    }
+
+    private CutName cutEndingAt(CutName name, long endOffset) throws StoreException {
+        var chain = SavedChain.newBuilder().setEndOffset(endOffset).setNewest(page(endOffset - 1));
+        store.write(
+                BackupStore.CUTS, name, SavedCut.newBuilder().addChains(chain).build());
+        return name;
+    }
+
     private void refusesAndDeletesNothing(String message) {
         List<String> before = objects.keys();
         assertThatThrownBy(() -> new BackupPruning(store, SOURCE).prune(9, 9)).hasMessageContaining(message);

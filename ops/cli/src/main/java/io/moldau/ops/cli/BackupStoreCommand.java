@@ -333,7 +333,18 @@ abstract class BackupStoreCommand implements Callable<Integer> {
                 chosen = owned.get();
             }
             store.objects().forEach(BackupStore.RESTORING + chosen + "/", this::notePin);
-            return new BackupPruning(store, chosen).prune(sinceMs, nowMs);
+            var pruning = new BackupPruning(store, chosen);
+            return source.isEmpty()
+                    ? pruning.pruneKeepingDiverged(sinceMs, nowMs, this::noteDiverged)
+                    : pruning.prune(sinceMs, nowMs);
+        }
+
+        private void noteDiverged(CutName cut) {
+            context.note(
+                    "warning: the expired cut of " + Words.instant(cut.timeMs()) + " stays, because a partition ends"
+                            + " later in it than in the newest cut. Either a copy of the cluster writes to this store, and needs"
+                            + " its own moldau.backup.url, or the cluster has lost records. To delete the cut, prune with"
+                            + " --source " + cut.source() + ".");
         }
 
         private void notePin(ObjectStore.Entry pin) {

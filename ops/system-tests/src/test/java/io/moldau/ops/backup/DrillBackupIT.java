@@ -8,6 +8,7 @@ import io.moldau.common.FaultHandler;
 import io.moldau.ops.AdministeredNode;
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.node.Ran;
+import io.moldau.testing.Await;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
 import java.nio.file.Files;
@@ -16,6 +17,9 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -93,6 +97,59 @@ class DrillBackupIT {
                         .output())
                 .contains("does not report");
         assertThat(cuts(drill)).isEqualTo(2);
+    }
+
+    @Test
+    void theDrillsJobLeavesProductionAloneBeforeItsRestoreBegins() throws Exception {
+        drill.node().close();
+        Files.move(folder.resolve("store/lineage"), folder.resolve("ended-drill"));
+
+        drill = start("next-drill");
+        Await.until(
+                "a prune notices the drill",
+                WAIT,
+                () -> prune(7, "--url", url()).output().contains(drill.source()));
+
+        assertThat(prune(0, "--url", url()).output()).contains("Nothing was pruned");
+        assertThat(cuts(production)).isEqualTo(2);
+    }
+
+    @Test
+    void theJobOfASnapshotCopyKeepsProductionsLastCut() throws Exception {
+        drill.node().close();
+        production.node().close();
+        try (Stream<Path> files = Files.walk(folder.resolve("production"))) {
+            for (Path file : files.toList()) {
+                Files.copy(
+                        file,
+                        folder.resolve("copy")
+                                .resolve(folder.resolve("production").relativize(file)));
+            }
+        }
+        production = start("production");
+        try (var producer = new KafkaProducer<>(
+                Map.<String, Object>of("bootstrap.servers", production.servers()),
+                new StringSerializer(),
+                new StringSerializer())) {
+            producer.send(new ProducerRecord<>("orders", "only in production")).get();
+        }
+        production.backup("create");
+        Path last;
+        try (Stream<Path> cuts = Files.list(folder.resolve("store/cuts").resolve(production.source()))) {
+            last = cuts.sorted().findFirst().orElseThrow();
+        }
+        drill = start("copy");
+        drill.backup("create");
+
+        Ran pruned = prune(0, "--config", drill.config().toString());
+
+        assertThat(last).exists();
+        assertThat(pruned.output()).contains("Deleted 2 cuts", "a copy of the cluster", "--source");
+        assertThat(Ran.command("backup", "verify", "--all", "--url", url()).succeeded())
+                .contains("Verified 2 cuts");
+
+        prune(0, "--url", url(), "--source", production.source()).succeeded();
+        assertThat(last).doesNotExist();
     }
 
     private static Ran prune(int days, String... options) throws Exception {
