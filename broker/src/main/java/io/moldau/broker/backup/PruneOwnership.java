@@ -26,7 +26,7 @@ public record PruneOwnership(List<CutName> cuts, SourceLineage lineage) {
         Map<String, List<CutName>> sources =
                 cuts.stream().collect(Collectors.groupingBy(CutName::source, TreeMap::new, Collectors.toList()));
         var clusters = new TreeSet<>(sources.keySet());
-        // A drill has a link from the start of its brokers, long before its first cut.
+        // A drill has a link from the start of its restore, long before its first cut.
         lineage.links().forEach(link -> clusters.add(link.source()));
         Optional<String> chosen = own.or(() -> clusters.size() == 1 ? Optional.of(clusters.first()) : Optional.empty())
                 .filter(sources::containsKey);

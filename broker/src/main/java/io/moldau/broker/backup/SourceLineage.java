@@ -36,15 +36,6 @@ public record SourceLineage(List<Link> links) {
         return new SourceLineage(links);
     }
 
-    /// Shows that a new cluster uses a store with another one's cuts, by a link to itself. From then on a prune that
-    /// does not know its cluster may be the new one's job, and so deletes nothing.
-    public static void announce(BackupStore store, String source) throws StoreException {
-        if (store.newest(BackupStore.CUTS, source) == null
-                && !store.objects().list(BackupStore.CUTS, "", 1).isEmpty()) {
-            new SourceLineage(List.of(new Link(source, source))).write(store.objects());
-        }
-    }
-
     /// Adds the links that the store lacks.
     public void write(ObjectStore objects) throws StoreException {
         for (Link link : links) {
@@ -57,7 +48,7 @@ public record SourceLineage(List<Link> links) {
 
     List<String> ancestors(String source) {
         return links.stream()
-                .filter(link -> link.source().equals(source) && !link.ancestor().equals(source))
+                .filter(link -> link.source().equals(source))
                 .map(Link::ancestor)
                 .toList();
     }

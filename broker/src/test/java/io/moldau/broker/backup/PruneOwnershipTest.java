@@ -57,16 +57,6 @@ class PruneOwnershipTest {
     }
 
     @Test
-    void aNewClusterIsNoticedAndIsNotItsOwnAncestor() throws Exception {
-        SourceLineage.announce(store, PRODUCTION);
-        assertThat(SourceLineage.read(objects).links()).isEmpty();
-
-        SourceLineage.announce(store, "drill");
-        assertThatThrownBy(() -> choose(Optional.empty(), FIRST_EXPIRED)).hasMessageContainingAll("drill", "--node");
-        assertThat(SourceLineage.read(objects).ancestors("drill")).isEmpty();
-    }
-
-    @Test
     void besideAnUnrelatedClusterAPruneMustKnowItsOwn() throws Exception {
         backUpTwice("other");
 

@@ -1,7 +1,6 @@
 package io.moldau.broker.component.backup;
 
 import io.moldau.broker.backup.BackupStore;
-import io.moldau.broker.backup.SourceLineage;
 import io.moldau.broker.component.Component;
 import io.moldau.broker.component.MetricValues;
 import io.moldau.broker.component.NodeContext;
@@ -15,7 +14,6 @@ import io.moldau.common.Uuid;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.log.dir.LogCleaner;
 import io.moldau.log.store.ObjectStore;
-import io.moldau.log.store.StoreException;
 import io.moldau.metadata.controller.op.RestoreCalls;
 import io.moldau.metadata.image.BackupState;
 import io.moldau.metadata.image.BrokerRegistration;
@@ -51,7 +49,6 @@ public final class BackupComponent implements Component, MetadataPublisher {
     private final BackupWatch watch;
     private final AtomicBoolean busy = new AtomicBoolean();
     private final AtomicBoolean spaceChecked = new AtomicBoolean();
-    private final AtomicBoolean announced = new AtomicBoolean();
     private volatile long endedMs;
 
     /// The phase in the last image that the partitions have applied. The node's image is visible earlier.
@@ -168,11 +165,6 @@ public final class BackupComponent implements Component, MetadataPublisher {
         if (!context.isInCharge()) {
             return null;
         }
-        if (context.configuredStore().isPresent()
-                && image.topics().topics().isEmpty()
-                && announced.compareAndSet(false, true)) {
-            return context.steps().run(this::announce);
-        }
         if (image.backups().isRestoring()) {
             return new RestoreRun(context, restore).run();
         }
@@ -182,19 +174,7 @@ public final class BackupComponent implements Component, MetadataPublisher {
                 : null;
     }
 
-    /// A cluster without topics may be a drill, whose prune job can run before its restore. A restore needs only read
-    /// access, so a failure stops nothing.
-    private void announce() {
-        try {
-            SourceLineage.announce(context.store(), context.source());
-        } catch (StoreException e) {
-            LOG.warn(
-                    "Cannot record this cluster in the backup store, so run its prune only with --node reason=\"{}\"",
-                    e.getMessage());
-        }
-    }
-
-    /// A cluster without topics writes no cut: it may be waiting for a restore from the same store.
+    /// A cluster without topics writes nothing: it may be waiting for a restore from the same store.
     private boolean isDue(MetadataImage image) {
         long intervalMs = intervalMs(image);
         long nowMs = node.time().milliseconds();

@@ -24,8 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /// Decides which of the pieces that no manifest will list may be deleted. Their names cannot distinguish a failed
 /// commit from one that restored metadata lacks, and the latter may be the only copy of acknowledged records. So a
-/// piece
-/// stays unless the log has its last batch, or starts after it. Owned by its [TierLeader]; every method blocks.
+/// piece stays unless the log has its last batch, or starts after it. Owned by its [TierLeader]; every method blocks.
 final class OrphanPieces {
     private static final Logger LOG = LoggerFactory.getLogger(OrphanPieces.class);
 

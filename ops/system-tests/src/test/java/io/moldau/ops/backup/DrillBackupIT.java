@@ -8,14 +8,12 @@ import io.moldau.common.FaultHandler;
 import io.moldau.ops.AdministeredNode;
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.node.Ran;
-import io.moldau.testing.Await;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -60,58 +58,6 @@ class DrillBackupIT {
     void stop() throws Exception {
         drill.node().close();
         production.node().close();
-    }
-
-    @Test
-    void theDrillsJobLeavesProductionAloneBeforeItsFirstCut() throws Exception {
-        String anonymous = prune(0, "--url", url()).output();
-        prune(0, "--config", drill.config().toString());
-
-        assertThat(cuts(production)).isEqualTo(2);
-        assertThat(anonymous).contains("Nothing was pruned", "--node", drill.source());
-        assertThat(prune(7, "--url", url()).succeeded()).contains("kept 2 cuts");
-    }
-
-    @Test
-    void eachJobPrunesOnlyItsOwnCluster() throws Exception {
-        drill.backup("create");
-        drill.backup("create");
-
-        prune(0, "--config", drill.config().toString()).succeeded();
-        assertThat(cuts(drill)).isEqualTo(1);
-        assertThat(cuts(production)).isEqualTo(2);
-
-        drill.backup("create");
-        prune(
-                        0,
-                        "--url",
-                        url(),
-                        "--node",
-                        Objects.requireNonNull(production.node().adminUrl()))
-                .succeeded();
-        assertThat(cuts(production)).isEqualTo(1);
-        assertThat(cuts(drill)).isEqualTo(2);
-
-        String stopped = "http://127.0.0.1:" + NodeProcess.freePort();
-        assertThat(prune(0, "--config", drill.config().toString(), "--node", stopped)
-                        .output())
-                .contains("does not report");
-        assertThat(cuts(drill)).isEqualTo(2);
-    }
-
-    @Test
-    void theDrillsJobLeavesProductionAloneBeforeItsRestoreBegins() throws Exception {
-        drill.node().close();
-        Files.move(folder.resolve("store/lineage"), folder.resolve("ended-drill"));
-
-        drill = start("next-drill");
-        Await.until(
-                "a prune notices the drill",
-                WAIT,
-                () -> prune(7, "--url", url()).output().contains(drill.source()));
-
-        assertThat(prune(0, "--url", url()).output()).contains("Nothing was pruned");
-        assertThat(cuts(production)).isEqualTo(2);
     }
 
     @Test

@@ -299,8 +299,8 @@ class MishapsBackupIT {
                 Duration.ofSeconds(60),
                 () -> cluster("status").succeeded().contains("is open"));
         assertThat(metric("bytes_total", "get")).isBetween(bytes, bytes + LARGE / 2.0);
-        // The new cluster writes only the two links of its lineage and the pin of its cut.
-        assertThat(metric("operations_total", "put")).isEqualTo(3);
+        // A restore writes only its lineage and the pin of its cut.
+        assertThat(metric("operations_total", "put")).isEqualTo(2);
         assertThat(metric("errors_total", "unavailable")).isZero();
     }
 
