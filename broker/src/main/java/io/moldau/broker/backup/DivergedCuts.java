@@ -14,39 +14,55 @@ import java.util.Map;
 final class DivergedCuts {
     private DivergedCuts() {}
 
-    /// The newest expired cut in which a partition ends later than in `newest`, and if that cut is incomplete, the
-    /// newest complete one that does.
+    /// Each expired cut in which a partition ends later than in `newest` and in the later cuts that are found. There
+    /// can be several histories, one for each drill. An incomplete cut does not replace a complete one.
     ///
     /// @param expired newest first
     static List<CutName> among(BackupStore store, List<CutName> expired, CutName newest) throws StoreException {
-        Map<String, Long> ends = new HashMap<>();
-        for (SavedChain chain : store.read(newest).getChainsList()) {
-            ends.put(BackupStore.prefix(newest.source(), chain), chain.getEndOffset());
-        }
+        Map<String, Long> inAny = ends(store, newest);
+        Map<String, Long> inComplete = new HashMap<>(inAny);
         var found = new ArrayList<CutName>();
         for (CutName cut : expired) {
-            if ((found.isEmpty() || !cut.isIncomplete()) && isAhead(store, cut, ends)) {
+            Map<String, Long> ends = usableEnds(store, cut);
+            boolean aheadOfAll = raise(inAny, ends);
+            if (cut.isIncomplete() ? aheadOfAll : raise(inComplete, ends)) {
                 found.add(cut);
-                if (!cut.isIncomplete()) {
-                    break;
-                }
             }
         }
         return found;
     }
 
     /// A partition that the newest cut lacks is no evidence, because its topic may be deleted or excluded.
-    private static boolean isAhead(BackupStore store, CutName cut, Map<String, Long> ends) throws StoreException {
+    ///
+    /// @return whether an end has moved
+    private static boolean raise(Map<String, Long> known, Map<String, Long> ends) {
+        boolean moved = false;
+        for (var end : ends.entrySet()) {
+            if (end.getValue() > known.getOrDefault(end.getKey(), Long.MAX_VALUE)) {
+                known.put(end.getKey(), end.getValue());
+                moved = true;
+            }
+        }
+        return moved;
+    }
+
+    private static Map<String, Long> usableEnds(BackupStore store, CutName cut) throws StoreException {
         try {
-            return store.read(cut).getChainsList().stream()
-                    .anyMatch(chain -> chain.getEndOffset()
-                            > ends.getOrDefault(BackupStore.prefix(cut.source(), chain), Long.MAX_VALUE));
+            return ends(store, cut);
         } catch (StoreException e) {
             // No restore can use such a cut, and a prune is the way to remove it.
             if (e.kind() == Kind.CORRUPT || e.kind() == Kind.NOT_FOUND) {
-                return false;
+                return Map.of();
             }
             throw e;
         }
+    }
+
+    private static Map<String, Long> ends(BackupStore store, CutName cut) throws StoreException {
+        Map<String, Long> ends = new HashMap<>();
+        for (SavedChain chain : store.read(cut).getChainsList()) {
+            ends.put(BackupStore.prefix(cut.source(), chain), chain.getEndOffset());
+        }
+        return ends;
     }
 }

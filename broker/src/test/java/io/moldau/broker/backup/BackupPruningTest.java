@@ -86,6 +86,18 @@ class BackupPruningTest {
         assertThat(objects.keys()).containsAll(Pieces.keys(PREFIX + "5-" + ENDED));
     }
 
+    @Test
+    void anEarlierDrillsCutDoesNotDisplaceTheOriginals() throws Exception {
+        cutEndingAt(new CutName(SOURCE, 1, ENDED), 8);
+        CutName original = cutEndingAt(new CutName(SOURCE, 2, ENDED), 9);
+        CutName firstDrill = cutEndingAt(new CutName(SOURCE, 3, ENDED), 5);
+        CutName secondDrill = cutEndingAt(new CutName(SOURCE, 4, ENDED), 3);
+
+        new BackupPruning(store, SOURCE).pruneKeepingDiverged(9, 9, _ -> {});
+
+        assertThat(store.cuts()).containsExactly(secondDrill, firstDrill, original);
+    }
+
     private CutName cutEndingAt(CutName name, long endOffset) throws StoreException {
         var chain = SavedChain.newBuilder().setEndOffset(endOffset).setNewest(page(endOffset - 1));
         store.write(
