@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.DoubleAdder;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -83,13 +84,7 @@ class MovedTierTest {
 
     @Test
     void localSegmentsStayUntilTheObjectsAreCopied() throws Exception {
-        var retention = new AlterConfigOp(new ConfigEntry("local.retention.bytes", "1"), AlterConfigOp.OpType.SET);
-        try (Admin admin = admin()) {
-            admin.incrementalAlterConfigs(
-                            Map.of(new ConfigResource(ConfigResource.Type.TOPIC, "orders"), List.of(retention)))
-                    .all()
-                    .get();
-        }
+        expireLocalSegments();
         double before = errors();
         Await.until("several rounds have ended", WAIT, () -> errors() > before + 10);
 
@@ -105,6 +100,47 @@ class MovedTierTest {
         Await.until("a hazard", WAIT, () -> stall().isPresent());
 
         assertThat(stall().orElseThrow()).containsSubsequence("copy all objects under", "old store", "DeleteRecords");
+    }
+
+    @Test
+    void aLeaderWritesItsDeletedManifestAgain() throws Exception {
+        loseObjectsThatTheLeaderHasRead(".manifest");
+        expireLocalSegments();
+
+        Await.until("the local segments are deleted", WAIT, () -> offset(OffsetSpec.earliestLocal()) >= 4);
+        assertThat(stall()).isEmpty();
+    }
+
+    @Test
+    void aManifestIsNotWrittenAgainWithoutItsPieces() throws Exception {
+        loseObjectsThatTheLeaderHasRead(".manifest", ".index", ".log");
+        expireLocalSegments();
+
+        Await.until("a hazard", WAIT, () -> stall().isPresent());
+        assertThat(offset(OffsetSpec.earliestLocal())).isZero();
+    }
+
+    private void loseObjectsThatTheLeaderHasRead(String... suffixes) throws Exception {
+        Await.until("a hazard", WAIT, () -> stall().isPresent());
+        copyToNewStore("");
+        Await.until("the leader has read the manifest", WAIT, () -> stall().isEmpty());
+        try (var files = LiveFiles.walk(data.resolve("new"))) {
+            for (Path file : files.toList()) {
+                if (Stream.of(suffixes).anyMatch(file.toString()::endsWith)) {
+                    Files.deleteIfExists(file);
+                }
+            }
+        }
+    }
+
+    private void expireLocalSegments() throws Exception {
+        var retention = new AlterConfigOp(new ConfigEntry("local.retention.bytes", "1"), AlterConfigOp.OpType.SET);
+        try (Admin admin = admin()) {
+            admin.incrementalAlterConfigs(
+                            Map.of(new ConfigResource(ConfigResource.Type.TOPIC, "orders"), List.of(retention)))
+                    .all()
+                    .get();
+        }
     }
 
     private Optional<String> stall() {

@@ -78,6 +78,10 @@ final class TierLeader {
     /// When a step may follow one that failed. Each attempt at an upload reads the whole segment.
     long nextAttemptNanos;
 
+    /// The name of a manifest that the store was found to lack.
+    @Nullable
+    String missingManifest;
+
     final FailedSteps failedSteps = new FailedSteps();
 
     TierLeader(
@@ -145,7 +149,10 @@ final class TierLeader {
             Set<String> garbage = Set.copyOf(manifest.garbage());
             garbageSinceNanos.keySet().retainAll(garbage);
             deleted.retainAll(garbage);
+        } else if (manifestName.equals(missingManifest) && tier.hasRecords() && settings.enabled()) {
+            restoreManifest(tier);
         }
+        missingManifest = null;
         if (Math.max(tier.startOffset(), tier.endOffset()) < localStart()
                 && rebuild(settings, tier, manifest.pieces(), image)) {
             return true;
@@ -164,6 +171,14 @@ final class TierLeader {
         try (SegmentSet log = partition.log().pinSegments()) {
             return log != null && advance(settings, tier, log, image, nowMs);
         }
+    }
+
+    /// This leader's memory may have the only copy. A manifest lets brokers delete their local segments, so it is not
+    /// written if the last piece is gone too.
+    private void restoreManifest(TierPointer tier) throws StoreException {
+        producersAtEnd(tier);
+        manifest.put(tiers.objects(), tiers.prefix(partition) + manifestName);
+        LOG.warn("Restored a manifest that was deleted from the store partition={}", partition.topicPartition());
     }
 
     private long localStart() {

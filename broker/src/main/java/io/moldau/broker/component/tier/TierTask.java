@@ -260,6 +260,9 @@ final class TierTask implements Task {
             return true;
         } catch (StoreException e) {
             failed(partition, e);
+            if (e.kind() == StoreException.Kind.NOT_FOUND && leaders.get(partition) instanceof TierLeader leader) {
+                leader.missingManifest = tier.manifest();
+            }
             return false;
         }
     }
