@@ -4,6 +4,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
+import java.util.Set;
 
 /// Measures whether the heap is nearly full of live objects. The memory budget cannot say so: its estimates are too
 /// high on purpose. Thread-safe.
@@ -12,6 +13,10 @@ public final class JvmHeap {
     private static final int SUSPECT_PERCENT = 85;
 
     private static final int FULL_PERCENT = 80;
+
+    /// With these, `System.gc()` leaves garbage behind, which would pass for live objects.
+    private static final Set<String> WITHOUT_FULL_COLLECTION =
+            Set.of("-XX:+DisableExplicitGC", "-XX:+ExplicitGCInvokesConcurrent", "-XX:+UseShenandoahGC");
 
     private JvmHeap() {}
 
@@ -24,7 +29,9 @@ public final class JvmHeap {
     }
 
     private static boolean isFull(MemoryPoolMXBean old) {
-        if (!exceeds(old.getUsage(), SUSPECT_PERCENT)) {
+        if (!exceeds(old.getUsage(), SUSPECT_PERCENT)
+                || ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                        .anyMatch(WITHOUT_FULL_COLLECTION::contains)) {
             return false;
         }
         System.gc();
