@@ -188,6 +188,10 @@ final class LogHome {
                 return new ApiException(Errors.KAFKA_STORAGE_ERROR, String.valueOf(e.getMessage()), e);
             }
         }
+        if (e instanceof CorruptLogException corrupt && corrupt.derivedFile() instanceof Path file) {
+            log.reportCorruptSegment(
+                    Damage.ofIndex(SegmentFiles.repairedWithSegment(file), String.valueOf(e.getMessage())));
+        }
         // A read writes an index that it has had to rebuild.
         return unlessFull(e);
     }

@@ -15,7 +15,7 @@ public record Damage(
         long segment, int fromPosition, int toPosition, long fromOffset, long toOffset, String what, boolean hopeless) {
 
     /// All records are there; the segment is written anew for the sake of its other files.
-    static Damage ofIndex(long segment, String what) {
+    public static Damage ofIndex(long segment, String what) {
         return new Damage(segment, 0, 0, segment, segment, what, false);
     }
 

@@ -202,8 +202,10 @@ public final class TransactionIndex {
             digest += decode(bytes).digest();
         }
         if (digest != summary.digestOf(block)) {
-            throw new CorruptLogException("'" + path + "' is corrupt at or after byte " + position
-                    + ". Restart the node to have it rebuilt from the records.");
+            throw new CorruptLogException(
+                    path,
+                    "'" + path + "' is corrupt at or after byte " + position
+                            + ". Unless a repair succeeds, restart the node to have it rebuilt from the records.");
         }
         return bytes.flip();
     }

@@ -1,6 +1,8 @@
 package io.moldau.log.storage;
 
 import java.io.IOException;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /// Files of one partition contradict each other or what was known to be durable. The partition is refused;
 /// others in the
@@ -17,11 +19,25 @@ public final class CorruptLogException extends IOException {
 
     private static final long serialVersionUID = 1L;
 
+    private final transient @Nullable Path derivedFile;
+
     public CorruptLogException(String message) {
         super(message);
+        derivedFile = null;
     }
 
     public CorruptLogException(String message, DiskException cause) {
         super(message, cause);
+        derivedFile = null;
+    }
+
+    public CorruptLogException(Path derivedFile, String message) {
+        super(message);
+        this.derivedFile = derivedFile;
+    }
+
+    /// Not null if the corruption is in a file that a repair can rebuild from the records.
+    public @Nullable Path derivedFile() {
+        return derivedFile;
     }
 }

@@ -73,6 +73,18 @@ class TransactionIndexRepairTest {
     }
 
     @Test
+    void aCorruptIndexThatAReadFindsIsRebuilt() throws IOException {
+        PartitionLog log = write(true);
+        List<AbortedTransaction> expected = aborted(log);
+        storage.flipBit(INDEX, 8L * 5000);
+
+        assertIsRetriable(() -> aborted(log));
+        repair();
+
+        assertThat(aborted(log)).isEqualTo(expected);
+    }
+
+    @Test
     void aLogIsCopiedAgainIfItsRecordsGiveAnotherIndex() throws IOException {
         PartitionLog log = write(true);
         // Only this file has the transaction that began in the previous segment.
