@@ -1,5 +1,6 @@
 package io.moldau.log.scrub;
 
+import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.storage.DiskException;
 
 /// Bytes of a segment file that are not what was written, between the last sound batch before them and the first one
@@ -26,6 +27,11 @@ public record Damage(
     /// Whether records are missing, and not only the way to them.
     public boolean ofRecords() {
         return toPosition > fromPosition;
+    }
+
+    /// Whether it names the segment's transaction index. Unlike the other indexes, reads cannot do without that one.
+    public boolean ofTransactionIndex() {
+        return !ofRecords() && what.contains(SegmentFiles.name(segment, SegmentFiles.TRANSACTION_INDEX));
     }
 
     /// A read error in a segment or its indexes. The repair finds out whether records are affected.

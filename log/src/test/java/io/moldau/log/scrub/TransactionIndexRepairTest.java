@@ -79,6 +79,7 @@ class TransactionIndexRepairTest {
         storage.flipBit(INDEX, 8L * 5000);
 
         assertIsRetriable(() -> aborted(log));
+        assertThat(log.damages()).singleElement().matches(Damage::ofTransactionIndex);
         repair();
 
         assertThat(aborted(log)).isEqualTo(expected);
@@ -99,6 +100,7 @@ class TransactionIndexRepairTest {
 
         assertThat(log.isOutdated()).isTrue();
         assertIsRetriable(() -> aborted(log));
+        assertThat(log.damages()).singleElement().matches(Damage::ofTransactionIndex);
         storage.killProcess();
         assertThat(aborted(fixture.reopen())).hasSize(ABORTS + 1);
     }

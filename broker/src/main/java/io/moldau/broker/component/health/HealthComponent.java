@@ -8,7 +8,6 @@ import io.moldau.broker.config.TransactionKeys;
 import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.PartitionRegistry;
 import io.moldau.log.dir.LogDirs;
-import io.moldau.log.scrub.Damage;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -31,7 +30,7 @@ public record HealthComponent(NodeContext node, LogDirs logs, PartitionRegistry 
     private List<CorruptRange> corruptRanges() {
         return logs.watchedLogs().stream()
                 .flatMap(log -> log.damages().stream()
-                        .filter(Damage::ofRecords)
+                        .filter(damage -> damage.ofRecords() || damage.ofTransactionIndex())
                         .map(damage -> new CorruptRange(log.topicPartition(), damage)))
                 .toList();
     }

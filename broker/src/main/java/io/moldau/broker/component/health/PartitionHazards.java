@@ -7,6 +7,7 @@ import io.moldau.log.scrub.Damage;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -20,7 +21,7 @@ final class PartitionHazards {
 
     private static final int MAX_NAMED = 5;
 
-    /// Corrupt records of a replica on this broker.
+    /// Corrupt records, or a corrupt transaction index, of a replica on this broker.
     record CorruptRange(TopicPartition partition, Damage damage) {}
 
     /// The earliest open transaction of a partition that this broker leads.
@@ -45,17 +46,31 @@ final class PartitionHazards {
             hazards.clear(Hazard.CORRUPT_RECORDS, "");
             return;
         }
-        String where = some(reported.stream()
+        List<String> records = reported.stream()
+                .filter(range -> range.damage().ofRecords())
                 .map(range -> range.partition() + " offsets " + range.damage().fromOffset() + " to "
                         + (range.damage().toOffset() - 1) + " ("
-                        + range.damage().what() + ")"));
-        hazards.raise(
-                Hazard.CORRUPT_RECORDS,
-                "",
-                "Corrupt records on this broker are not repaired, and fetches of them fail: " + where
-                        + ". Check the disk, and start the partition's other replicas; the repair is retried. If no"
-                        + " replica has the records, stop the broker and restore the file, or move consumers past them"
-                        + " with 'moldau groups reset-offsets'.");
+                        + range.damage().what() + ")")
+                .toList();
+        List<String> indexes = reported.stream()
+                .filter(range -> !range.damage().ofRecords())
+                .map(range -> range.partition() + " segment " + range.damage().segment())
+                .toList();
+        var text = new StringJoiner(" ");
+        if (!records.isEmpty()) {
+            text.add("Corrupt records on this broker are not repaired, and fetches of them fail: "
+                    + some(records.stream())
+                    + ". Check the disk, and start the partition's other replicas; the repair is retried. If no"
+                    + " replica has the records, stop the broker and restore the file, or move consumers past them"
+                    + " with 'moldau groups reset-offsets'.");
+        }
+        if (!indexes.isEmpty()) {
+            text.add(
+                    "A transaction index on this broker is not repaired, and read_committed fetches that need it fail: "
+                            + some(indexes.stream())
+                            + ". Check the disk, and restart the broker to rebuild the index.");
+        }
+        hazards.raise(Hazard.CORRUPT_RECORDS, "", text.toString());
     }
 
     /// Each attempt to repair a range can change whether it counts as lost.

@@ -48,6 +48,17 @@ class PartitionHazardsTest {
     }
 
     @Test
+    void aTransactionIndexThatIsNotRepairedHasItsOwnRemedy() {
+        var index = List.of(new CorruptRange(ORDERS, Damage.ofIndex(7, "read error")));
+        checks.checkCorruption(index, at(0));
+        checks.checkCorruption(index, at(GRACE_MS));
+
+        assertThat(text(Hazard.CORRUPT_RECORDS))
+                .contains("orders-0 segment 7", "restart the broker")
+                .doesNotContain("reset-offsets");
+    }
+
+    @Test
     void aTransactionIsReportedAfterItsLongestTimeout() {
         List<OpenTransaction> open = List.of(new OpenTransaction(ORDERS, 7));
         checks.checkTransactions(open, at(0));
