@@ -422,6 +422,15 @@ public final class TransactionShard implements CoordinatorShard {
         if (answer == Errors.NONE) {
             return answered(reply, ProducerAnswer.of(state));
         }
+        if (answer != null && commit && sameEpoch) {
+            // Partition leaders add to the transaction, and may have found a successor that this coordinator does not
+            // know of yet. The error is fatal for the producer, so a committed write must show that there is none.
+            return write(
+                    id,
+                    state,
+                    _ -> {},
+                    error -> reply.complete(ProducerAnswer.failed(error == Errors.NONE ? answer : error)));
+        }
         if (answer != null) {
             return refused(reply, answer);
         }

@@ -265,6 +265,19 @@ class TransactionShardTest {
     // ---- ends, by epoch ----
 
     @ParameterizedTest
+    @CsvSource({"EMPTY", "COMPLETE_COMMIT", "COMPLETE_ABORT"})
+    void aDeposedCoordinatorDoesNotFailACommitThatItsSuccessorMayKnow(TransactionStatus status) {
+        it.given(stateOf(status, 5, 2));
+        var before = it.state();
+
+        it.shell().refuseNextWrite(Errors.NOT_LEADER_OR_FOLLOWER);
+        assertThat(it.end(true, 2).error()).isEqualTo(Errors.NOT_COORDINATOR);
+
+        assertThat(it.end(true, 2).error()).isEqualTo(Errors.INVALID_TXN_STATE);
+        assertThat(it.state()).isEqualTo(before);
+    }
+
+    @ParameterizedTest
     @CsvSource({
         // In the present epoch, 5; then in the one before.
         "EMPTY, INVALID_TXN_STATE, NONE, PRODUCER_FENCED, PRODUCER_FENCED",
