@@ -35,6 +35,11 @@ function watch(page) {
 
 const api = async where => (await fetch(base + where)).json();
 
+/** A page can show a value before this script has received its own copy of the response. */
+async function inResponse(url, select, shown) {
+  await until(`a response of ${url} has ${shown}`, async () => (answers.get(url) ?? []).map(select).includes(shown));
+}
+
 /** Goes there as a link does, without loading everything again. */
 async function open(page, hash) {
   // The console's own listener was added first, so the new page is there when this one runs.
@@ -259,8 +264,7 @@ const PAGES = [
     same(group.partitions.map(one => [one.topic, one.partition, one.committedOffset, one.endOffset, one.lagRecords, one.member]),
       rows.map(cell => [cell[0], number(cell[1]), number(cell[2]), number(cell[3]), number(cell[4]), cell[8]]), 'positions');
     const shown = Number(await page.getAttribute('#lag-seconds', 'data-value'));
-    const around = (answers.get('/api/v1/groups/billing') ?? []).map(answer => answer.lagSeconds);
-    if (!around.includes(shown)) throw new Error(`${shown} is none of ${around}`);
+    await inResponse('/api/v1/groups/billing', body => body.lagSeconds, shown);
     const why = await until('the reason', async () => {
       const text = await page.textContent('section[aria-labelledby=why-heading]');
       return text.includes('has not moved in orders-0') ? text : null;
@@ -427,8 +431,7 @@ const PAGES = [
       const value = Number(await watcher.getAttribute('#records-in', 'data-value'));
       return value > 1 ? value : null;
     });
-    const told = (answers.get('/api/v1/rates') ?? []).map(rates => rates.total.records);
-    if (!told.includes(shown)) throw new Error(`${shown} is none of ${told}`);
+    await inResponse('/api/v1/rates', rates => rates.total.records, shown);
     await until('the plots have curves', async () => (await watcher.$$eval('#plot-records .curve, #plot-bytes .curve', all => all.length)) >= 2);
     const heights = await watcher.getAttribute('#plot-records .curve', 'd');
     if (new Set(heights.match(/ [\d.]+(?=L|$)/g)).size < 2) throw new Error(`it does not move: ${heights}`);
