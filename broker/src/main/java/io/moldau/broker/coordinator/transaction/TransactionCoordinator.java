@@ -240,8 +240,7 @@ public final class TransactionCoordinator implements AutoCloseable {
         } else if (transaction.verifyOnly()) {
             submit(
                     producer.transactionalId(),
-                    shard -> CoordinatorResult.of(
-                            new Effect.Answer<>(reply, result(producer, shard.verify(producer, partitions)))),
+                    shard -> shard.verify(producer, partitions, errors -> reply.complete(result(producer, errors))),
                     all);
         } else {
             short version = apiVersion >= BATCHED_VERSION ? EPOCH_BUMP_VERSION : 0;

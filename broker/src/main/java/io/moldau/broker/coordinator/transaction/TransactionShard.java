@@ -1,13 +1,11 @@
 package io.moldau.broker.coordinator.transaction;
 
-import io.moldau.broker.coordinator.runtime.Completion;
 import io.moldau.broker.coordinator.runtime.CoordinatorMemory;
 import io.moldau.broker.coordinator.runtime.CoordinatorRecord;
 import io.moldau.broker.coordinator.runtime.CoordinatorResult;
 import io.moldau.broker.coordinator.runtime.CoordinatorShard;
 import io.moldau.broker.coordinator.runtime.Effect;
 import io.moldau.broker.coordinator.runtime.Reply;
-import io.moldau.broker.coordinator.runtime.StoreErrors;
 import io.moldau.broker.coordinator.runtime.Timeline;
 import io.moldau.broker.coordinator.runtime.TimerEvent;
 import io.moldau.broker.coordinator.transaction.generated.TransactionLogKey;
@@ -303,7 +301,7 @@ public final class TransactionShard implements CoordinatorShard {
         var state = transactions.get(id);
         var refusal = refusal(producer, state);
         if (refusal != Errors.NONE || state == null) {
-            return answered(reply, refusal);
+            return Refusals.of(refusal, reply);
         }
         if (ParkedEnds.blocks(state.producerId(), added, image.get(), parked -> transactions.get(parked) != null)) {
             return answered(reply, Errors.CONCURRENT_TRANSACTIONS);
@@ -346,6 +344,20 @@ public final class TransactionShard implements CoordinatorShard {
             errors.put(partition, all != Errors.NONE ? all : there ? Errors.NONE : Errors.TRANSACTION_ABORTABLE);
         }
         return errors;
+    }
+
+    CoordinatorResult verify(
+            ProducerRequest producer, Set<TopicPartition> partitions, Reply<Map<TopicPartition, Errors>> reply) {
+        var errors = verify(producer, partitions);
+        if (errors.values().stream().noneMatch(Refusals::isFinal)) {
+            return answered(reply, errors);
+        }
+        return Refusals.confirmLeadership(failure -> {
+            if (failure != Errors.NONE) {
+                errors.replaceAll((_, _) -> failure);
+            }
+            reply.complete(errors);
+        });
     }
 
     // ---- ends ----
@@ -421,15 +433,6 @@ public final class TransactionShard implements CoordinatorShard {
         };
         if (answer == Errors.NONE) {
             return answered(reply, ProducerAnswer.of(state));
-        }
-        if (answer != null && commit && sameEpoch) {
-            // Partition leaders add to the transaction, and may have found a successor that this coordinator does not
-            // know of yet. The error is fatal for the producer, so a committed write must show that there is none.
-            return write(
-                    id,
-                    state,
-                    _ -> {},
-                    error -> reply.complete(ProducerAnswer.failed(error == Errors.NONE ? answer : error)));
         }
         if (answer != null) {
             return refused(reply, answer);
@@ -661,58 +664,12 @@ public final class TransactionShard implements CoordinatorShard {
                 .then(new Written(follow, reply, lost -> {}));
     }
 
-    /// Waits for a record. Who asked for it is told when that takes too long, yet what follows from it follows whenever
-    /// it is committed.
-    private static final class Written implements Completion {
-        private final Consumer<CoordinatorResult.Builder> committed;
-        private final Reply<Errors> reply;
-        private final Consumer<CoordinatorResult.Builder> lost;
-        private boolean told;
-
-        /// @param lost what follows when the record is not in the log and will not be
-        Written(
-                Consumer<CoordinatorResult.Builder> committed,
-                Reply<Errors> reply,
-                Consumer<CoordinatorResult.Builder> lost) {
-            this.committed = committed;
-            this.reply = reply;
-            this.lost = lost;
-        }
-
-        @Override
-        public CoordinatorResult onCommitted(long nowMs) {
-            var out = new CoordinatorResult.Builder();
-            tell(Errors.NONE, out);
-            committed.accept(out);
-            return out.build();
-        }
-
-        @Override
-        public CoordinatorResult onFailed(Errors error, long nowMs) {
-            var out = new CoordinatorResult.Builder();
-            tell(StoreErrors.told(error), out);
-            if (error == Errors.REQUEST_TIMED_OUT) {
-                out.then(this);
-            } else {
-                lost.accept(out);
-            }
-            return out.build();
-        }
-
-        private void tell(Errors error, CoordinatorResult.Builder out) {
-            if (!told) {
-                told = true;
-                out.answer(reply, error);
-            }
-        }
-    }
-
     private CoordinatorResult fetchId(IdWanted wanted) {
         return answered(outlets.producerIds(), wanted);
     }
 
     private static CoordinatorResult refused(Reply<ProducerAnswer> reply, Errors error) {
-        return answered(reply, ProducerAnswer.failed(error));
+        return Refusals.of(error, confirmed -> reply.complete(ProducerAnswer.failed(confirmed)));
     }
 
     private static <T> CoordinatorResult answered(Reply<T> reply, T answer) {

@@ -202,10 +202,6 @@ class TransactionSimulationTest {
                 assertThat(producers.add(next.producerId())).isTrue();
                 continue;
             }
-            // Not a transition: a coordinator repeats an idle state to confirm its leadership.
-            if (next.equals(before) && next.status().isIdle()) {
-                continue;
-            }
             checkStep(before, next, producers);
             if (next.status().isPrepared()) {
                 boolean bumped = next.producerEpoch() != before.producerEpoch();
