@@ -106,7 +106,7 @@ record NodeBase(
                 services.storage(),
                 new RealStores(services.storage(), services.random()),
                 services.memory(),
-                JvmHeap::isFull,
+                JvmHeap.of(time)::isFull,
                 new PooledMemory(loops),
                 timer,
                 threads,

@@ -36,6 +36,9 @@ final class ShardRunner<S extends CoordinatorShard> {
     /// Rare, since each attempt fills the heap and ends with a full collection.
     private static final long FIRST_HEAP_RETRY_MS = 10_000;
 
+    /// Shards retry at different times, since one that fills the heap would otherwise stop those that fit.
+    private static final long HEAP_RETRY_SPREAD_MS = 200;
+
     private static final long LAST_HEAP_RETRY_MS = 600_000;
 
     /// Where the term is. Each step is taken once, and closing is possible from everywhere.
@@ -545,7 +548,7 @@ final class ShardRunner<S extends CoordinatorShard> {
                             () -> mailbox.submit(() -> activate(startedNanos, replay.records())));
         } catch (ShardReplay.HeapFullException e) {
             long offset = replay.offset();
-            retryMs = Math.max(retryMs, FIRST_HEAP_RETRY_MS);
+            retryMs = Math.max(retryMs, FIRST_HEAP_RETRY_MS + partition.partition() % 50 * HEAP_RETRY_SPREAD_MS);
             loadAgainLater(e, LAST_HEAP_RETRY_MS, () -> loadHazard.tooLarge(offset, e));
         } catch (RuntimeException failure) {
             if (failure instanceof ApiException e

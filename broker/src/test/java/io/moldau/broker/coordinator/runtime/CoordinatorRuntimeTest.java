@@ -190,6 +190,25 @@ class CoordinatorRuntimeTest {
     }
 
     @Test
+    void shardsThatFoundTheHeapFullRetryAtDifferentTimes() {
+        for (int i = 0; i < 1_000; i++) {
+            add("a");
+        }
+        heapIsFull = true;
+        log.electedAt(2);
+        runtime.elected(0, 2, shard -> CoordinatorResult.NOTHING);
+        runtime.elected(25, 2, shard -> CoordinatorResult.NOTHING);
+        runBackground();
+        heapIsFull = false;
+
+        advance(10_000);
+        assertThat(runtime.isActive(0)).isTrue();
+        assertThat(runtime.isActive(25)).isFalse();
+        advance(5_000);
+        assertThat(runtime.isActive(25)).isTrue();
+    }
+
+    @Test
     void aSmallShardLoadsDespiteAFullHeap() {
         add("a");
         heapIsFull = true;

@@ -1,44 +1,72 @@
 package io.moldau.common.os;
 
+import io.moldau.common.time.Time;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
-import java.lang.management.MemoryUsage;
 import java.util.Set;
+import java.util.function.DoubleSupplier;
 
 /// Measures whether the heap is nearly full of live objects. The memory budget cannot say so: its estimates are too
 /// high on purpose. Thread-safe.
 public final class JvmHeap {
     /// Of the old generation, with its garbage. Above the limit, so that a heap near it is not collected at each call.
-    private static final int SUSPECT_PERCENT = 85;
+    private static final double SUSPECT = 0.85;
 
-    private static final int FULL_PERCENT = 80;
+    private static final double FULL = 0.80;
+
+    /// A full heap counts as full for this many times the pause that showed it. Each caller would otherwise stop the
+    /// JVM again, and a broker that pauses for most of the time is fenced.
+    private static final int PAUSES_BETWEEN_COLLECTIONS = 9;
 
     /// With these, `System.gc()` leaves garbage behind, which would pass for live objects.
     private static final Set<String> WITHOUT_FULL_COLLECTION =
             Set.of("-XX:+DisableExplicitGC", "-XX:+ExplicitGCInvokesConcurrent", "-XX:+UseShenandoahGC");
 
-    private JvmHeap() {}
+    private final Time time;
+    private final DoubleSupplier usedFraction;
+    private final Runnable fullCollection;
+    private long fullUntilNanos;
 
-    /// Cheap unless the old generation is nearly full. Then it runs a full collection, which the JVM would soon need.
-    public static synchronized boolean isFull() {
-        // The young pools support no threshold.
-        return ManagementFactory.getMemoryPoolMXBeans().stream()
-                .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported())
-                .anyMatch(JvmHeap::isFull);
+    JvmHeap(Time time, DoubleSupplier usedFraction, Runnable fullCollection) {
+        this.time = time;
+        this.usedFraction = usedFraction;
+        this.fullCollection = fullCollection;
+        this.fullUntilNanos = time.nanoseconds();
     }
 
-    private static boolean isFull(MemoryPoolMXBean old) {
-        if (!exceeds(old.getUsage(), SUSPECT_PERCENT)
+    public static JvmHeap of(Time time) {
+        return new JvmHeap(time, JvmHeap::oldGenerationUsed, System::gc);
+    }
+
+    /// Cheap unless the old generation is nearly full. Then it runs a full collection, which the JVM would soon need.
+    public synchronized boolean isFull() {
+        if (usedFraction.getAsDouble() <= SUSPECT
                 || ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                         .anyMatch(WITHOUT_FULL_COLLECTION::contains)) {
             return false;
         }
-        System.gc();
-        return exceeds(old.getUsage(), FULL_PERCENT);
+        long startNanos = time.nanoseconds();
+        if (startNanos - fullUntilNanos < 0) {
+            return true;
+        }
+        fullCollection.run();
+        if (usedFraction.getAsDouble() <= FULL) {
+            return false;
+        }
+        long endNanos = time.nanoseconds();
+        fullUntilNanos = endNanos + PAUSES_BETWEEN_COLLECTIONS * (endNanos - startNanos);
+        return true;
     }
 
-    private static boolean exceeds(MemoryUsage usage, int percent) {
-        return usage.getMax() > 0 && usage.getUsed() > usage.getMax() / 100 * percent;
+    private static double oldGenerationUsed() {
+        // The young pools support no threshold.
+        return ManagementFactory.getMemoryPoolMXBeans().stream()
+                .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported())
+                .map(MemoryPoolMXBean::getUsage)
+                .filter(usage -> usage.getMax() > 0)
+                .mapToDouble(usage -> (double) usage.getUsed() / usage.getMax())
+                .max()
+                .orElse(0);
     }
 }

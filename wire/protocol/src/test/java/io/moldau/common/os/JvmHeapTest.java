@@ -3,15 +3,50 @@ package io.moldau.common.os;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.common.time.SystemTime;
+import io.moldau.testing.MockTime;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.ref.Reference;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class JvmHeapTest {
+    private final MockTime time = new MockTime();
+    private double used = 0.9;
+    private double live = 0.9;
+    private int collections;
+    private final JvmHeap heap = new JvmHeap(time, () -> used, () -> {
+        collections++;
+        used = live;
+        time.advanceMillis(1_000);
+    });
+
+    @Test
+    void aHundredShardsThatFindTheHeapFullCauseOneCollection() {
+        for (int shard = 0; shard < 100; shard++) {
+            assertThat(heap.isFull()).isTrue();
+        }
+        assertThat(collections).isOne();
+
+        live = 0.5;
+        time.advanceMillis(9_000);
+        assertThat(heap.isFull()).isFalse();
+    }
+
+    @Test
+    void aHeapThatHadOnlyGarbageIsCollectedAgainAtOnce() {
+        live = 0.5;
+        assertThat(heap.isFull()).isFalse();
+
+        used = 0.9;
+        assertThat(heap.isFull()).isFalse();
+        assertThat(collections).isEqualTo(2);
+    }
+
     @ParameterizedTest
     @CsvSource({
         "-XX:-DisableExplicitGC, live, true",
@@ -50,7 +85,7 @@ class JvmHeapTest {
             if (args[0].equals("garbage")) {
                 objects.clear();
             }
-            System.out.print("full=" + JvmHeap.isFull());
+            System.out.print("full=" + JvmHeap.of(new SystemTime()).isFull());
             Reference.reachabilityFence(objects);
         }
     }
