@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 
 class FormatLevelsTest {
 
-    private static final List<FileDescriptor> FILES = List.of(
+    static final List<FileDescriptor> FILES = List.of(
             MetadataRecordsProto.getDescriptor(),
             QuorumProto.getDescriptor(),
             RecoveryProto.getDescriptor(),
@@ -49,7 +49,7 @@ class FormatLevelsTest {
             OperatorProto.getDescriptor());
 
     /// Types and members in the rows of each released level, counted when it was released.
-    private static final Map<MoldauVersion, Long> RELEASED = Map.ofEntries(
+    static final Map<MoldauVersion, Long> RELEASED = Map.ofEntries(
             Map.entry(LEVEL_0, 379L),
             Map.entry(LEVEL_1, 0L),
             Map.entry(MoldauVersion.LEVEL_2, 176L),
@@ -99,7 +99,7 @@ class FormatLevelsTest {
         }
     }
 
-    private static Stream<String> names(Row row) {
+    static Stream<String> names(Row row) {
         return Stream.concat(
                 Stream.of(row.type()),
                 Stream.of(row.members().split(" ", -1))
