@@ -173,15 +173,16 @@ final class BrokerLiveness {
                 .filter(broker -> !broker.fenced() && broker.id() != nodeId)
                 .map(BrokerRegistration::id)
                 .toList();
-        long overdueNanos = TimeUnit.MILLISECONDS.toNanos(settings.brokerSessionTimeoutMs()) / 2;
         return quorum.state().voters().size() > 1
                 ? reachability.decide(
-                        others,
-                        id -> heartbeats.ageNanos(id, now) >= overdueNanos,
-                        unheard::contains,
-                        quorum.isReachedByVoter(),
-                        now)
+                        others, id -> isOverdue(id, now), unheard::contains, quorum.isReachedByVoter(), now)
                 : Decision.FENCE;
+    }
+
+    /// A heartbeat interval is at most half a session.
+    private boolean isOverdue(int brokerId, long now) {
+        return heartbeats.ageNanos(brokerId, now)
+                >= TimeUnit.MILLISECONDS.toNanos(settings.brokerSessionTimeoutMs()) / 2;
     }
 
     /// While another broker is unfenced, its session decides.
@@ -264,6 +265,9 @@ final class BrokerLiveness {
                 BrokerRegistration existing = image.cluster().broker(request.getBrokerId());
                 boolean live = existing != null
                         && heartbeats.hasValidSession(existing.id(), existing.epoch(), time.nanoseconds());
+                if (existing != null && isOverdue(existing.id(), time.nanoseconds())) {
+                    processes.overdue(existing.id(), existing.epoch());
+                }
                 try {
                     ControllerResult<RegisterBrokerResponse> result =
                             register.plan(image, request, live, unheard.awaited(time.nanoseconds()));

@@ -22,6 +22,8 @@ public final class BrokerProcesses {
         NOT_HEARD,
         /// It was unfenced when this controller became active, and its first heartbeat may be on its way.
         EXPECTED,
+        /// The same, but a running broker would normally have sent that heartbeat by now.
+        OVERDUE,
         /// It sends heartbeats and has not responded to the challenge yet.
         UNDECIDED,
         /// It has responded to the challenge, so both processes run.
@@ -33,6 +35,7 @@ public final class BrokerProcesses {
         private long writeCount;
         private boolean connected;
         private boolean expected;
+        private boolean overdue;
         private @Nullable Uuid newcomer;
         private long challenge;
         private boolean responded;
@@ -48,6 +51,11 @@ public final class BrokerProcesses {
     /// This controller has become active, and the previous one took the process for running.
     void expect(int brokerId, long brokerEpoch) {
         process(brokerId, brokerEpoch).expected = true;
+    }
+
+    /// The longest heartbeat interval has passed without a heartbeat.
+    void overdue(int brokerId, long brokerEpoch) {
+        process(brokerId, brokerEpoch).overdue = true;
     }
 
     /// A heartbeat of the current registration arrived.
@@ -91,7 +99,10 @@ public final class BrokerProcesses {
         if (process.connected) {
             return Liveness.UNDECIDED;
         }
-        return process.expected ? Liveness.EXPECTED : Liveness.NOT_HEARD;
+        if (process.expected) {
+            return process.overdue ? Liveness.OVERDUE : Liveness.EXPECTED;
+        }
+        return Liveness.NOT_HEARD;
     }
 
     /// What the registration's next heartbeat has to repeat, 0 if nothing.

@@ -37,6 +37,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Three controllers on a simulated quorum whose leader changes again and again.
 class QuorumControllerSimulationTest {
@@ -396,21 +398,33 @@ class QuorumControllerSimulationTest {
         assertThat(cluster.hazards.get(0).all()).isEmpty();
     }
 
-    @Test
-    void aCloneThatIsFasterThanTheFirstHeartbeatAfterAFailoverIsRefused() {
+    @ParameterizedTest
+    @ValueSource(strings = {"clone", "host1"})
+    void aCloneThatIsFasterThanTheFirstHeartbeatAfterAFailoverIsRefused(String host) {
         var cluster = afterAFailover();
         long original = epoch(cluster, 1);
 
-        assertThat(refusal(registerAgain(cluster, false, "clone"))).isEqualTo(Errors.DUPLICATE_BROKER_REGISTRATION);
+        assertThat(refusal(registerAgain(cluster, false, host))).isEqualTo(Errors.DUPLICATE_BROKER_REGISTRATION);
         beatWithChallenge(cluster, beatWithChallenge(cluster, 0).getChallenge());
 
-        assertThat(refusal(registerAgain(cluster, false, "clone"))).isEqualTo(Errors.INVALID_REGISTRATION);
+        assertThat(refusal(registerAgain(cluster, false, host))).isEqualTo(Errors.INVALID_REGISTRATION);
         assertThat(epoch(cluster, 1)).isEqualTo(original);
     }
 
     @Test
     void aBrokerThatReturnsAtItsAddressAfterAFailoverDoesNotWaitForTheSession() {
-        assertThat(refusal(registerAgain(afterAFailover(), false))).isEqualTo(Errors.NONE);
+        var cluster = afterAFailover();
+        cluster.time.advanceMillis(ControllerSettings.DEFAULTS.brokerSessionTimeoutMs() / 2 - 1);
+        assertThat(refusal(registerAgain(cluster, false))).isEqualTo(Errors.DUPLICATE_BROKER_REGISTRATION);
+
+        cluster.time.advanceMillis(1);
+        assertThat(refusal(registerAgain(cluster, false, "clone"))).isEqualTo(Errors.DUPLICATE_BROKER_REGISTRATION);
+        assertThat(refusal(registerAgain(cluster, false))).isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void aKilledBrokerThatReturnsAfterAFailoverDoesNotWait() {
+        assertThat(refusal(registerAgain(afterAFailover(), true))).isEqualTo(Errors.NONE);
     }
 
     /// Controller 0 is active, and has had no heartbeat from broker 1.

@@ -141,8 +141,10 @@ public final class RegisterBroker {
             processes.cloneRefused(existing.id(), message);
             throw new ApiException(Errors.INVALID_REGISTRATION, message);
         }
-        // At the registered address it is the same machine after a power loss, which should not wait for a session.
-        boolean mayRunElsewhere = liveness == Liveness.EXPECTED && !newAddress.equals(address(existing.listeners()));
+        // At the registered address it is usually the same machine after a power loss. That must not wait for a
+        // session, after which a controller without heartbeats hands over and the wait begins again.
+        boolean mayRunElsewhere = liveness == Liveness.EXPECTED
+                || (liveness == Liveness.OVERDUE && !newAddress.equals(address(existing.listeners())));
         // A process that was replaced knows that its successor ran, so silence is not enough for it.
         if (liveness == Liveness.UNDECIDED || mayRunElsewhere || request.getWasRegistered()) {
             throw new ApiException(
