@@ -18,35 +18,39 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Broker 3 is down, and then broker 2 returns without evidence that it is complete.
 @RunsIn(Part.CI)
 class AbsentReplicaElectionTest {
     private static final List<String> TOPICS = List.of("kept", "lost");
 
-    @Test
-    void theElectionWaitsOnlyWhereTheAbsentReplicaCanBeBetter(@TempDir Path data) throws Exception {
+    /// With a minimum of two, broker 3 is an eligible leader.
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void theElectionWaitsOnlyWhereTheAbsentReplicaCanBeBetter(int minIsr, @TempDir Path data) throws Exception {
         try (var cluster = TestCluster.combined(data, 1).addBroker(2).addBroker(3)) {
             // A broker that stops in order is listed only after a minute.
             cluster.set(3, "controlled.shutdown.enable", "false").start();
             try (var admin = Admin.create(Map.of("bootstrap.servers", cluster.address(1, "PLAINTEXT")))) {
                 admin.createTopics(TOPICS.stream()
                                 .map(name -> new NewTopic(name, Map.of(0, List.of(2, 3)))
-                                        .configs(Map.of("min.insync.replicas", "1")))
+                                        .configs(Map.of("min.insync.replicas", Integer.toString(minIsr))))
                                 .toList())
                         .all()
                         .get();
             }
-            send(cluster);
+            send(cluster, "all");
             cluster.stop(3);
             Await.until(
                     "the list",
                     () -> TOPICS.stream()
                             .noneMatch(
                                     topic -> partition(cluster, topic).absent().isEmpty()));
-            send(cluster);
+            assertThat(partition(cluster, "kept").elr()).hasSize(minIsr - 1);
+            send(cluster, minIsr == 1 ? "all" : "1");
             cluster.stop(2);
             Path directory = data.resolve("node-2");
             Files.delete(directory.resolve(".kafka_cleanshutdown"));
@@ -62,7 +66,10 @@ class AbsentReplicaElectionTest {
 
             Await.until("the election", () -> partition(cluster, "kept").uncleanEpoch() > 0);
             assertThat(partition(cluster, "kept").leader()).isEqualTo(2);
-            Await.until("the hazard", () -> cluster.hazards(2).count(Hazard.NO_COMPLETE_REPLICA) > 0);
+            if (minIsr == 1) {
+                Await.until("the hazard", () -> cluster.hazards(2).count(Hazard.NO_COMPLETE_REPLICA) > 0);
+            }
+            assertThat(partition(cluster, "lost").elr()).hasSize(minIsr - 1);
             assertThat(partition(cluster, "lost").hasLeader()).isFalse();
 
             cluster.start();
@@ -78,8 +85,8 @@ class AbsentReplicaElectionTest {
         }
     }
 
-    private static void send(TestCluster cluster) throws Exception {
-        Map<String, Object> settings = Map.of("bootstrap.servers", cluster.bootstrapServers());
+    private static void send(TestCluster cluster, String acks) throws Exception {
+        Map<String, Object> settings = Map.of("bootstrap.servers", cluster.bootstrapServers(), "acks", acks);
         try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
             for (String topic : TOPICS) {
                 producer.send(new ProducerRecord<>(topic, "record")).get();

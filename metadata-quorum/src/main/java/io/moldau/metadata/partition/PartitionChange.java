@@ -162,6 +162,10 @@ public final class PartitionChange {
                     .toList();
         }
         elr = eligibleLeaders();
+        if (isr.isEmpty() && reported.replaces(elr, replicas, absent, this::mayLead)) {
+            // The election follows the new reports. If those prove less, it still waits for these replicas.
+            elr = List.of();
+        }
         LeaderElector.Choice choice = choose();
         if (choice.unclean()) {
             // Nobody else may be counted on to have what this one has.

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.IntPredicate;
-import java.util.function.Predicate;
 
 /// What the replicas of one partition without a leader have reported about their logs, and what follows from it.
 ///
@@ -56,9 +55,7 @@ public record ReportedLogs(
     int bestKnown(List<Integer> replicas, List<AbsentReplica> absent, int lastKnownLeader, IntPredicate mayLead) {
         int candidate = longest(replicas, mayLead);
         LogPosition log = positions.get(candidate);
-        Predicate<Integer> isCovered =
-                id -> log != null && absent.stream().anyMatch(it -> it.brokerId() == id && it.isCoveredBy(log));
-        if (replicas.stream().allMatch(isCovered.or(positions::containsKey))) {
+        if (replicas.stream().allMatch(id -> positions.containsKey(id) || covers(candidate, id, absent))) {
             boolean isBest = log != null
                     && LogRanking.best(positions, _ -> true).stream()
                             .map(positions::get)
@@ -68,6 +65,21 @@ public record ReportedLogs(
         LogPosition own = positions.get(lastKnownLeader);
         boolean isShort = own != null && positions.values().stream().anyMatch(other -> other.isLongerThan(own));
         return includesOlderRelease && !isShort ? lastKnownLeader : PartitionRegistration.NO_LEADER;
+    }
+
+    /// Whether none of these replicas may lead, and the log that [#bestKnown] elects without them has all their
+    /// committed records.
+    boolean replaces(List<Integer> complete, List<Integer> replicas, List<AbsentReplica> absent, IntPredicate mayLead) {
+        if (positions.isEmpty() || absent.isEmpty() || complete.stream().anyMatch(mayLead::test)) {
+            return false;
+        }
+        int best = bestKnown(replicas, absent, PartitionRegistration.NO_LEADER, mayLead);
+        return complete.stream().allMatch(id -> covers(best, id, absent));
+    }
+
+    private boolean covers(int candidate, int absentId, List<AbsentReplica> absent) {
+        LogPosition log = positions.get(candidate);
+        return log != null && absent.stream().anyMatch(it -> it.brokerId() == absentId && it.isCoveredBy(log));
     }
 
     /// The longest log among the replicas that may lead, the preferred one among equals. A replica that has not

@@ -3,6 +3,7 @@ package io.moldau.metadata.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.metadata.partition.LogPosition.EpochEnd;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -47,6 +48,26 @@ class AbsentReplicaTest {
 
         assertThat(elect(Map.of(1, shorter, 2, shorter, 3, new LogPosition(2, 40, 40)), THIRD))
                 .isEqualTo(3);
+    }
+
+    @ParameterizedTest(name = "{4}")
+    @CsvSource(textBlock = """
+            50, true,  false, true,  the log reaches the position
+            49, true,  false, false, the log lacks the last record
+            50, false, false, false, the election would wait for replica 2
+            50, true,  true,  false, the eligible leader is back
+            """)
+    void anEligibleLeaderIsReplacedOnlyIfThatSettlesTheElection(
+            long end, boolean secondReports, boolean thirdMayLead, boolean replaced, String why) {
+        var reports = new HashMap<>(Map.of(1, new LogPosition(2, end, 0)));
+        if (secondReports) {
+            reports.put(2, LogPosition.EMPTY);
+        }
+
+        assertThat(new ReportedLogs(reports, Set.of(), false, false)
+                        .replaces(List.of(3), List.of(1, 2, 3), List.of(THIRD), id -> id != 3 || thirdMayLead))
+                .as(why)
+                .isEqualTo(replaced);
     }
 
     private static int elect(Map<Integer, LogPosition> reports, AbsentReplica absent) {
