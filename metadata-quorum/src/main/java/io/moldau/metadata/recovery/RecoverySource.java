@@ -2,7 +2,6 @@ package io.moldau.metadata.recovery;
 
 import io.moldau.common.Uuid;
 import io.moldau.metadata.image.MetadataImage;
-import io.moldau.metadata.image.MetadataRecovery;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -39,10 +38,8 @@ public record RecoverySource(
         return all;
     }
 
-    /// Whether it is the result of a recovery on which no controller has run. It holds nothing that its own
-    /// sources lack.
+    /// Whether it is the result of a recovery that no broker has joined. The old quorum may have continued since.
     boolean isUnusedRecovery() {
-        MetadataRecovery recovery = image.history().recovery();
-        return !recovery.isNone() && image.offset() == recovery.offset();
+        return image.isRecoveryUnused();
     }
 }
