@@ -82,6 +82,11 @@ final class BatchAppends {
         }
     }
 
+    /// Ratis is stopped, and may never complete the batch in flight.
+    void abandon() {
+        appendedNanos = 0;
+    }
+
     int maxBatchBytes() {
         return RatisProperties.APPENDER_BYTE_LIMIT - ENTRY_OVERHEAD;
     }

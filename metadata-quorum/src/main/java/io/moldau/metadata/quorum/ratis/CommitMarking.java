@@ -48,7 +48,7 @@ final class CommitMarking {
             if (!markLagsBehind) {
                 markLagsBehind = true;
                 LOG.warn(
-                        "the metadata disk is full: free disk space in {}; this process exits when its log cannot"
+                        "the metadata disk is full: free disk space in {}; this controller pauses when its log cannot"
                                 + " grow",
                         directory.path());
             }

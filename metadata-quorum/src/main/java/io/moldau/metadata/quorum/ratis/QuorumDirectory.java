@@ -301,6 +301,11 @@ public final class QuorumDirectory {
                 ByteBuffer.wrap((text + checksum(text)).getBytes(StandardCharsets.UTF_8)));
     }
 
+    /// Zero if the volume cannot be examined.
+    long usableBytes() {
+        return path().toFile().getUsableSpace();
+    }
+
     public Path path() {
         return path;
     }

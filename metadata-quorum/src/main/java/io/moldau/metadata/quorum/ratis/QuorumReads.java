@@ -69,7 +69,8 @@ final class QuorumReads {
             return observed;
         }
         DivisionInfo info = own.getInfo();
-        @Nullable RaftPeerId leader = info.getLeaderId();
+        boolean paused = member.paused;
+        @Nullable RaftPeerId leader = paused ? null : info.getLeaderId();
         var voters = new ArrayList<Voter>();
         for (Voter voter : votersOf(own.getRaftConf())) {
             voters.add(whereItIs(voter));
@@ -77,7 +78,7 @@ final class QuorumReads {
         return new QuorumState(
                 leader == null ? -1 : Voter.nodeId(leader.toString()),
                 (int) info.getCurrentTerm(),
-                info.isAlive() && info.isLeader(),
+                !paused && info.isAlive() && info.isLeader(),
                 List.copyOf(voters));
     }
 

@@ -2,6 +2,7 @@ package io.moldau.metadata.quorum.ratis;
 
 import io.moldau.common.Endpoint;
 import io.moldau.common.FaultHandler;
+import io.moldau.common.FullDisk;
 import io.moldau.common.MoldauVersion;
 import io.moldau.common.Uuid;
 import io.moldau.common.hazard.Hazards;
@@ -88,6 +89,7 @@ public final class RatisQuorum implements MetadataQuorum {
     private final LogFileWatch logFileWatch;
     private final QuorumWatch quorumWatch;
     private final ElectionWatch electionWatch;
+    private final FullDiskPause fullDisk;
     private final PeerAddresses addresses;
     private final RatisRequests requests;
     private final Time time;
@@ -119,6 +121,8 @@ public final class RatisQuorum implements MetadataQuorum {
     private volatile boolean opened;
 
     private volatile boolean started;
+    /// The open log has met a full disk.
+    private volatile boolean writeFailed;
 
     /// A leader has removed this voter while it ran, and has not invited it since.
     private volatile boolean dismissed;
@@ -200,7 +204,8 @@ public final class RatisQuorum implements MetadataQuorum {
         this.hazards = hazards;
         this.diskWatch = new DiskWatch(hazards, directory.path());
         this.logFileWatch = new LogFileWatch(directory.path());
-        this.electionWatch = new ElectionWatch(faults, directory.path());
+        this.electionWatch = new ElectionWatch(this::electionFailed, directory.path());
+        this.fullDisk = new FullDiskPause(hazards, directory.path(), directory::usableBytes);
         this.quorumWatch = new QuorumWatch(hazards, time.nanoseconds());
         this.addresses = new PeerAddresses(
                 Stream.concat(config.voters().stream(), Stream.of(config.self()))
@@ -378,7 +383,7 @@ public final class RatisQuorum implements MetadataQuorum {
     /// Others count this controller as a voter, but its log is closed. On the maintenance thread.
     private void countedAsVoter(RaftMessage kind) {
         QuorumListener told = listener;
-        if (told == null || member.server != null || member.closing || admission.isFounder()) {
+        if (told == null || member.server != null || member.closing || member.paused || admission.isFounder()) {
             return;
         }
         if (!opened && !admission.hadLog()) {
@@ -436,7 +441,7 @@ public final class RatisQuorum implements MetadataQuorum {
                 names,
                 toTell,
                 metrics,
-                faults,
+                this::pauseOrFail,
                 this::resetChannels,
                 this::leaderChanged,
                 () -> inMaintenance(this::divisionClosed),
@@ -620,6 +625,7 @@ public final class RatisQuorum implements MetadataQuorum {
                         && note.sender().equals(key)
                         && told != null
                         && !member.closing
+                        && !member.paused
                         && !isSuperseded();
                 if (ready) {
                     takeKey(key, note.leader());
@@ -635,7 +641,7 @@ public final class RatisQuorum implements MetadataQuorum {
                         ByteBuffer.allocate(1).put((byte) (ready ? 1 : 0)).flip());
             } catch (IOException | RuntimeException e) {
                 LOG.warn("this controller cannot become a voter", e);
-                if (member.serving == null) {
+                if (member.serving == null && !member.paused) {
                     closeLog();
                 }
                 // The leader would report an exception as a timeout.
@@ -754,7 +760,7 @@ public final class RatisQuorum implements MetadataQuorum {
         try {
             files.sealVoters(term, index, voters);
         } catch (IOException e) {
-            faults.handle("storing the voters", e);
+            pauseOrFail("storing the voters", e);
         }
         inMaintenance(this::votersChanged);
     }
@@ -785,7 +791,7 @@ public final class RatisQuorum implements MetadataQuorum {
 
     /// On the maintenance thread.
     private void divisionClosed() {
-        if (member.closing || member.division == null) {
+        if (member.closing || member.paused || member.division == null) {
             return;
         }
         if (config.fixed()) {
@@ -832,6 +838,7 @@ public final class RatisQuorum implements MetadataQuorum {
         }
         member.division = null;
         member.stateMachine = null;
+        endPause();
         stragglersUntilNanos = time.nanoseconds() + STRAGGLERS_NANOS;
         retired.complete(null);
     }
@@ -944,6 +951,7 @@ public final class RatisQuorum implements MetadataQuorum {
 
     private void maintain() {
         if (!member.closing) {
+            pauseIfWriteFailed();
             raiseStamp();
             if (member.server == null && removal instanceof UnconfirmedRemoval unconfirmed) {
                 reopenIfExpired(unconfirmed);
@@ -952,6 +960,10 @@ public final class RatisQuorum implements MetadataQuorum {
         RaftServer.Division own = member.division;
         RatisStateMachine machine = member.stateMachine;
         if (own == null || machine == null || member.closing) {
+            return;
+        }
+        if (member.paused) {
+            resumeIfDue(own);
             return;
         }
         LifeCycle.State state = own.getInfo().getLifeCycleState();
@@ -991,6 +1003,83 @@ public final class RatisQuorum implements MetadataQuorum {
         }
     }
 
+    /// Ends the process, unless the cause is a full disk. Any thread.
+    private void pauseOrFail(String where, Throwable cause) {
+        if (!FullDisk.isCauseOf(cause)) {
+            faults.handle(where, cause);
+            return;
+        }
+        writeFailed = true;
+        // The start opens the log on another thread, so the first tick pauses instead.
+        if (started) {
+            inMaintenance(this::pauseIfWriteFailed);
+        }
+    }
+
+    private void pauseIfWriteFailed() {
+        if (writeFailed) {
+            pause();
+            writeFailed = false;
+        }
+    }
+
+    /// Ratis only logs why an election failed.
+    private void electionFailed(String where, Throwable cause) {
+        inMaintenance(() -> {
+            if (fullDisk.lacksSpace()) {
+                pause();
+            } else {
+                faults.handle(where, cause);
+            }
+        });
+    }
+
+    /// The files stay as a crash would leave them: a repair needs space, and the next opening checks them.
+    private void pause() {
+        RaftServer current = member.server;
+        RaftLog log = member.log();
+        // Before the check, so that a concurrent close either is seen here or waits for this thread.
+        whole = false;
+        if (current == null || member.closing) {
+            return;
+        }
+        member.paused = true;
+        member.server = null;
+        member.serving = null;
+        fullDisk.writeFailed(time.nanoseconds());
+        if (listener instanceof QuorumListener notified) {
+            notified.onLeadershipLost();
+            notified.onLeaderChanged(-1);
+        }
+        stop(current, log);
+        appends.abandon();
+    }
+
+    private void resumeIfDue(RaftServer.Division stopped) {
+        if (!fullDisk.isRetryDue(time.nanoseconds())) {
+            return;
+        }
+        // Before Ratis starts, since a lone voter is elected at once.
+        member.paused = false;
+        try {
+            open(Objects.requireNonNull(listener));
+            endPause();
+        } catch (IOException | RuntimeException e) {
+            if (!FullDisk.isCauseOf(e)) {
+                faults.handle("opening the metadata log", e);
+            }
+            pause();
+            member.paused = true;
+            member.division = stopped;
+            fullDisk.writeFailed(time.nanoseconds());
+        }
+    }
+
+    private void endPause() {
+        member.paused = false;
+        fullDisk.ended();
+    }
+
     private void raiseStamp() {
         directory.tryRaiseStamp(applied.image().features().moldauVersion());
     }
@@ -1000,7 +1089,7 @@ public final class RatisQuorum implements MetadataQuorum {
         long now = time.nanoseconds();
         QuorumState state = state();
         boolean hasLeader = reads.hasLeader(state);
-        quorumWatch.observe(hasLeader, admission.isWaiting() || isSuperseded(), state.voters(), now);
+        quorumWatch.observe(hasLeader, admission.isWaiting() || isSuperseded() || member.paused, state.voters(), now);
         if (!hasLeader) {
             admission.leadershipInDoubt();
         }

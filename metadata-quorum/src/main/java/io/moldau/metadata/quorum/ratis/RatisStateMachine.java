@@ -1,7 +1,6 @@
 package io.moldau.metadata.quorum.ratis;
 
 import io.moldau.common.FaultHandler;
-import io.moldau.common.FullDisk;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.quorum.AppliedMetadata;
 import io.moldau.metadata.quorum.QuorumListener;
@@ -322,11 +321,6 @@ final class RatisStateMachine extends BaseStateMachine {
     public void notifyLogFailed(Throwable cause, LogEntryProto failedEntry) {
         faults.handle(
                 "writing the metadata log",
-                new IOException(
-                        FullDisk.isCauseOf(cause)
-                                ? "the disk of the metadata log is full; free disk space there, then start this node again:"
-                                        + " nothing that was acknowledged is lost"
-                                : "the metadata log can no longer be written; check the disk, then restart",
-                        cause));
+                new IOException("the metadata log can no longer be written; check the disk, then restart", cause));
     }
 }

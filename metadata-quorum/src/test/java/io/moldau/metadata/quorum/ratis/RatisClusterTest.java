@@ -667,36 +667,21 @@ class RatisClusterTest {
                 server.getDivision(server.getGroupIds().iterator().next()).getRaftLog());
     }
 
-    private enum Full {
-        LEADER,
-        FOLLOWER,
-        /// The next segment of its log cannot be made.
-        LEADER_AT_THE_END_OF_A_SEGMENT
-    }
-
-    /// The process has to end: Ratis by itself would never write that log again, whatever becomes of the disk.
-    @ParameterizedTest
-    @EnumSource(Full.class)
-    void aVoterWhoseDiskIsFullReportsItAndTheOthersGoOn(Full full) throws Exception {
+    /// The process has to end: Ratis by itself would never write that log again. [FullDiskPauseTest] has the full disk.
+    @Test
+    void aLeaderThatCannotCreateASegmentReportsItAndTheOthersGoOn() throws Exception {
         for (int id = 1; id <= 3; id++) {
             startFixed(id, 3, PURGES_EVERYTHING);
         }
         bootstrap();
         write("before", "value");
         awaitEqual();
-        Member leader = leader();
-        Member sick = full == Full.FOLLOWER
-                ? members.values().stream().filter(m -> m != leader).findFirst().orElseThrow()
-                : leader;
+        Member sick = leader();
         int id = sick.self.nodeId();
-        if (full == Full.LEADER_AT_THE_END_OF_A_SEGMENT) {
-            noNextSegment(id);
-        } else {
-            diskOf(sick).runFull();
-        }
+        noNextSegment(id);
         var acknowledged = new ArrayList<String>();
         for (int written = 0; faults.faults().isEmpty(); written++) {
-            // Ratis may never complete the append that met the full disk. The fault would have ended the process.
+            // Ratis may never complete the append that failed. The fault would have ended the process.
             var append = append(leader(), "key-" + written, "x".repeat(2000));
             Await.whileTrue(() -> !append.isDone() && faults.faults().isEmpty());
             if (append.state() == Future.State.SUCCESS) {
@@ -712,7 +697,6 @@ class RatisClusterTest {
                 .allSatisfy(fault -> assertThat(fault.where()).isEqualTo("writing the metadata log"));
         stop(id);
         write("without", "value");
-        // Space was made.
         for (Path segment : missingSegments(id)) {
             Files.delete(segment);
         }

@@ -330,8 +330,8 @@ class FullDiskIT {
                 .get(30, TimeUnit.SECONDS);
     }
 
-    /// The reserve serves deletions and more. Once somebody else has taken that too, and the log cannot grow, the node
-    /// ends and says why. Started again, as by a service manager, it is back when there is space.
+    /// The reserve serves deletions and more. Once somebody else has taken that too, and the log cannot grow, the
+    /// controller pauses and says why. The broker continues, and the controller is back when there is space.
     @Test
     @RunsIn({Part.CI, Part.FULL_METADATA_DISK})
     void theDiskOfTheMetadataIsFull() throws Exception {
@@ -357,31 +357,79 @@ class FullDiskIT {
                     administer(admin, GREEDY, rounds);
                     load.awaitWrites(UNAFFECTED);
                     volume.leave(0);
-                    written +=
-                            writeMetadata(admin, rounds, () -> !cluster.node(1).alive());
-                    assertThat(cluster.node(1).alive())
+                    written += writeMetadata(admin, rounds, () -> isPaused(cluster, 1));
+                    assertThat(node.get("/ready").body())
                             .as("the node, after %d requests", written)
-                            .isFalse();
-                    assertThat(String.join("\n", cluster.node(1).lastWords(200)))
-                            .contains("the disk of the metadata log is full", "free disk space");
-                    cluster.node(1).start();
+                            .contains("The disk of the metadata log is full", "Free disk space");
+                    // Longer than a session, and than the delay of a retry.
+                    Await.pass(Duration.ofSeconds(10));
+                    load.awaitWrites(UNAFFECTED);
                     volume.free();
-                    cluster.await("the node to serve again", SOON, () -> {
-                        if (!cluster.node(1).alive()) {
-                            cluster.node(1).start();
-                        }
-                        return node.get("/ready").statusCode() == 200;
-                    });
+                    cluster.await(
+                            "the controller to continue",
+                            SOON,
+                            () -> node.get("/ready").statusCode() == 200);
+                    administer(admin, GREEDY, rounds);
                     load.awaitWrites(RETURN);
                     load.readBack();
                     assertThat(admin.listTopics().names().get(30, TimeUnit.SECONDS))
                             .containsExactly(GREEDY.topic());
                 } while (System.nanoTime() - began < PRESSURE.toNanos());
                 System.out.printf(
-                        "the disk of the metadata: %d times full, %d records acknowledged, none lost, ended after %d"
+                        "the disk of the metadata: %d times full, %d records acknowledged, none lost, paused after %d"
                                 + " requests each time%n",
                         rounds, load.acknowledged(), written / rounds);
             }
+        }
+    }
+
+    /// The broker in the process of a paused controller takes its metadata from the others.
+    @Test
+    @RunsIn(Part.FULL_DISK_CLUSTER)
+    void aCombinedNodeServesWhileItsMetadataDiskIsFull() throws Exception {
+        SmallVolume.assumePossible(folder);
+        try (var volume = SmallVolume.mount(folder.resolve("disk"), VOLUME_MIB);
+                var cluster = ClusterProcesses.start(
+                        ClusterPlan.of(Subject.MOLDAU, folder).combined(3))) {
+            cluster.node(1).kill();
+            cluster.node(1)
+                    .reconfigure(settings ->
+                            settings.put("metadata.log.dir", volume.data().toString()));
+            cluster.node(1).start();
+            var admin = cluster.view().admin();
+            try (var node = new NodePage(cluster.node(1).plan().adminUrl())) {
+                cluster.await(
+                        "node 1 to be ready", SOON, () -> node.get("/ready").statusCode() == 200);
+                volume.leave(0);
+                Await.pass(Duration.ofSeconds(1));
+                volume.leave(0);
+                writeMetadata(admin, 1, () -> isPaused(cluster, 1));
+                assertThat(isPaused(cluster, 1)).isTrue();
+
+                var topic = new NewTopic(GREEDY.topic(), Map.of(0, List.of(1, 2, 3)));
+                admin.createTopics(List.of(topic)).all().get(30, TimeUnit.SECONDS);
+                try (var load = new PressingLoad(cluster.bootstrap(), GREEDY, 100_000)) {
+                    load.awaitWrites(RETURN);
+                    // Longer than a session.
+                    Await.pass(Duration.ofSeconds(10));
+                    assertThat(cluster.view().leader(GREEDY.topic(), 0)).isEqualTo(1);
+                    volume.free();
+                    cluster.await(
+                            "its controller to continue",
+                            SOON,
+                            () -> node.get("/ready").statusCode() == 200);
+                    load.awaitWrites(RETURN);
+                    load.readBack();
+                }
+            }
+        }
+    }
+
+    private static boolean isPaused(ClusterProcesses cluster, int id) {
+        try (var node = new NodePage(cluster.node(id).plan().adminUrl())) {
+            return node.get("/ready").body().contains("metadata_disk_stalled");
+        } catch (Exception e) {
+            throw new AssertionError("Node " + id + " does not respond: " + cluster.words(), e);
         }
     }
 
@@ -482,12 +530,11 @@ class FullDiskIT {
                     volume.leave(0);
                     Await.pass(Duration.ofSeconds(1));
                     volume.leave(0);
-                    writeMetadata(admin, round, () -> !cluster.node(full).alive());
-                    assertThat(cluster.node(full).alive()).isFalse();
+                    writeMetadata(admin, round, () -> isPaused(cluster, full));
+                    assertThat(isPaused(cluster, full)).isTrue();
                     administer(admin, GREEDY, round);
                     assertThat(cluster.view().activeController()).isNotEqualTo(full);
                     volume.free();
-                    cluster.node(full).start();
                     cluster.await("controller " + full + " to have caught up", SOON, () -> {
                         var voters = cluster.view().quorum().voters();
                         long end = voters.stream()

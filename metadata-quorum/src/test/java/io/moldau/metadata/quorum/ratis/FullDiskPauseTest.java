@@ -1,0 +1,83 @@
+package io.moldau.metadata.quorum.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.common.MoldauVersion;
+import io.moldau.common.hazard.Hazard;
+import io.moldau.common.hazard.Hazards;
+import io.moldau.metadata.quorum.ratis.OperatedQuorum.Member;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.server.RaftServer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class FullDiskPauseTest {
+
+    @TempDir
+    private Path root;
+
+    @Test
+    void theLogIsOpenedAgainAfterADelayAndOnlyWithSpace() {
+        var usable = new AtomicLong(FullDiskPause.NEEDED_BYTES);
+        var pause = new FullDiskPause(new Hazards(), root, usable::get);
+        pause.writeFailed(0);
+
+        assertThat(pause.isRetryDue(FullDiskPause.RETRY_NANOS - 1)).isFalse();
+        assertThat(pause.isRetryDue(FullDiskPause.RETRY_NANOS)).isTrue();
+        usable.decrementAndGet();
+        assertThat(pause.isRetryDue(FullDiskPause.RETRY_NANOS)).isFalse();
+    }
+
+    /// The file that is opened after the pause has space.
+    @ParameterizedTest
+    @CsvSource({"true, false", "false, false", "true, true", "false, true"})
+    @RunsIn(Part.CI)
+    void aVoterWhoseDiskIsFullPausesAndTheOthersContinue(boolean leads, boolean dynamic) throws Exception {
+        try (var quorum =
+                new OperatedQuorum(root).foundAt(MoldauVersion.LEVEL_2).founded()) {
+            if (dynamic) {
+                quorum.convertToDynamic();
+            }
+            quorum.write("before");
+            Member leader = quorum.awaitLeader();
+            Member full = leads ? leader : quorum.member(leader.id % 3 + 1);
+            RaftServer server = full.quorum.server();
+            SickDisk.under(server.getDivision(server.getGroupIds().iterator().next())
+                            .getRaftLog())
+                    .runFull();
+
+            quorum.tryWrite(leader, "meets the full disk", Duration.ofSeconds(1));
+            quorum.await(
+                    "the pause", () -> isPaused(full) || !quorum.faults.faults().isEmpty());
+            assertThat(quorum.faults.faults()).isEmpty();
+            // So that the broker in its process turns to another controller.
+            assertThat(full.quorum.state().leaderId()).isEqualTo(-1);
+            assertThat(full.quorum.isObserver()).isFalse();
+            quorum.write("without");
+
+            quorum.awaitEverywhere("without");
+            quorum.await("the end of the pause", () -> !isPaused(full));
+            quorum.stop(List.of(full.id % 3 + 1));
+            quorum.write("needs its vote");
+            quorum.stop(List.of(full.id));
+            if (dynamic) {
+                quorum.startDynamic(full.id);
+            } else {
+                quorum.start(List.of(full.id));
+            }
+            quorum.write("after a restart");
+            assertThat(quorum.faults.faults()).isEmpty();
+        }
+    }
+
+    private static boolean isPaused(Member member) {
+        return member.hazards.count(Hazard.METADATA_DISK_STALLED) > 0;
+    }
+}
