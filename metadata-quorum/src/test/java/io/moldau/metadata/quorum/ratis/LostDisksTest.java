@@ -12,6 +12,7 @@ import io.moldau.metadata.quorum.admission.OperatorOrder;
 import io.moldau.metadata.quorum.ratis.OperatedQuorum.Member;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -159,6 +160,25 @@ class LostDisksTest {
                 () -> quorum.running().stream().anyMatch(member -> member.reports(Hazard.STALE_METADATA)));
         assertThat(holds(quorum.directory(3).resolve("raft"), "young")).isTrue();
         assertThat(holds(quorum.directory(3), "other")).isFalse();
+    }
+
+    /// The manual's step for a restored directory. Without it, the two would elect a log that lacks the entry.
+    @Test
+    void aRestoredVoterThatIsMarkedAsRecoveringDoesNotHelpAStaleOneWin() throws Exception {
+        quorum.stop(List.of(2, 3));
+        quorum.backUp(2);
+        quorum.start(List.of(2));
+        quorum.write("young");
+        quorum.stop(IDS);
+        quorum.restore(2);
+        Files.createFile(quorum.directory(2).resolve("recovering.mark"));
+
+        quorum.start(List.of(2, 3));
+        awaitHazard(2, Hazard.VOTER_RECOVERING);
+        assertNobodyLeads();
+
+        quorum.start(IDS);
+        quorum.awaitEverywhere("young");
     }
 
     @Test
