@@ -370,6 +370,7 @@ class FullDiskIT {
                             SOON,
                             () -> node.get("/ready").statusCode() == 200);
                     administer(admin, GREEDY, rounds);
+                    restartOnFullDisk(cluster, node, volume, rounds);
                     load.awaitWrites(RETURN);
                     load.readBack();
                     assertThat(admin.listTopics().names().get(30, TimeUnit.SECONDS))
@@ -381,6 +382,25 @@ class FullDiskIT {
                         rounds, load.acknowledged(), written / rounds);
             }
         }
+    }
+
+    /// A start may find too little space. It is then repeated, as by a service manager.
+    private static void restartOnFullDisk(ClusterProcesses cluster, NodePage node, SmallVolume volume, int round)
+            throws Exception {
+        volume.leave(0);
+        cluster.await("the node to see it", SOON, () -> node.level(volume.data().toString()) == NodePage.FULL);
+        volume.leave(0);
+        writeMetadata(cluster.view().admin(), round, () -> isPaused(cluster, 1));
+        assertThat(isPaused(cluster, 1)).isTrue();
+        cluster.node(1).kill();
+        cluster.node(1).start();
+        volume.free();
+        cluster.await("the node to serve again", SOON, () -> {
+            if (!cluster.node(1).alive()) {
+                cluster.node(1).start();
+            }
+            return node.get("/ready").statusCode() == 200;
+        });
     }
 
     /// The broker in the process of a paused controller takes its metadata from the others.
