@@ -301,8 +301,8 @@ public final class Admission implements AutoCloseable {
         });
     }
 
-    /// Waits until a controller that `quorum recover` has prepared knows whether the old quorum works. No broker must
-    /// reach it before. Follows [#attach(Member, Supplier)].
+    /// Waits until a controller that `quorum recover` has prepared knows whether the old quorum works. No broker
+    /// must reach it before. Follows [#attach(Member, Supplier)].
     public void awaitPredecessorCheck() throws IOException {
         if (!image.get().isRecoveryUnused()) {
             return;

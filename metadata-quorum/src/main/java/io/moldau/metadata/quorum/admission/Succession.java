@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// log is of such an incarnation stores that, and from then on neither votes, follows nor serves. The leader of
 /// the recovered quorum also sends its status to the former voters' addresses, since they may not know its own.
 ///
-/// A recovery is tentative while it has one voter and no broker. It fences no other controller then, and fences itself
-/// if it finds a predecessor working, as a rehearsal would. That is final, since its metadata becomes outdated.
+/// A recovery is tentative while it has one voter and no broker. It fences no other controller then, and fences
+/// itself if it finds a predecessor working, as a rehearsal would. That is final: its metadata becomes outdated.
 ///
 /// Changed under the monitor of its [Admission]; [#isSuperseded] and [#checked] are for any thread.
 final class Succession {

@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// The time in which a voter's log is closed because its disk is full. Ratis never writes again after a failed write,
-/// so it is stopped, and started when there is space. Owned by the quorum's maintenance thread.
+/// The time in which a voter's log is closed because its disk is full. Ratis never writes again after a failed
+/// write, so it is stopped, and started when there is space. Owned by the quorum's maintenance thread.
 final class FullDiskPause {
 
     /// Ratis preallocates 1 MiB of the log at a time.

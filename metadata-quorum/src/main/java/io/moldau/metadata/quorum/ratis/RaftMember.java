@@ -33,7 +33,7 @@ final class RaftMember {
     volatile RaftServer.@Nullable Division division;
     volatile @Nullable RatisStateMachine stateMachine;
     volatile boolean closing;
-    /// Ratis is stopped until the disk has space again ([FullDiskPause]). The division stays, for its voters and term.
+    /// Ratis is stopped until the disk has space ([FullDiskPause]). The division stays, for its voters and term.
     volatile boolean paused;
 
     RaftMember(RaftGroupId groupId, RaftPeerId selfId) {

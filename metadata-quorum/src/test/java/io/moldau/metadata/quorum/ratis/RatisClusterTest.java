@@ -667,7 +667,7 @@ class RatisClusterTest {
                 server.getDivision(server.getGroupIds().iterator().next()).getRaftLog());
     }
 
-    /// The process has to end: Ratis by itself would never write that log again. [FullDiskPauseTest] has the full disk.
+    /// Unless the disk is full, the process has to end: Ratis would never write that log again.
     @Test
     void aLeaderThatCannotCreateASegmentReportsItAndTheOthersGoOn() throws Exception {
         for (int id = 1; id <= 3; id++) {
