@@ -248,6 +248,56 @@ class DamagedReplicaTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, delete", "5, delete", "5, compact"})
+    void aNewCopyTakesFromTheOldLogWhatIsCorruptOnItsLeader(int corruptOffset, String policy) throws Exception {
+        var partition = new TopicPartition("alone", 0);
+        try (TestCluster cluster =
+                        TestCluster.combined(data, 1).addBroker(DAMAGED).start();
+                Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
+                var producer = producer(cluster)) {
+            admin.createTopics(List.of(new NewTopic("alone", Map.of(0, List.of(1, DAMAGED)))
+                            .configs(Map.of("cleanup.policy", policy))))
+                    .all()
+                    .get();
+            for (int i = 0; i < 10; i++) {
+                producer.send(new ProducerRecord<>("alone", new byte[] {(byte) i}, new byte[200_000]))
+                        .get();
+            }
+            cluster.stop(DAMAGED);
+            byte[] intact = Files.readAllBytes(records("alone-0"));
+            try (var file = new RandomAccessFile(records("alone-0").toFile(), "rw")) {
+                file.setLength(file.length() - 1);
+            }
+            Path onLeader = data.resolve("node-1/alone-0/00000000000000000000.log");
+            try (var file = new RandomAccessFile(onLeader.toFile(), "rw")) {
+                file.seek(file.length() / 10 * corruptOffset + 500);
+                file.writeLong(-1);
+            }
+
+            cluster.start();
+
+            await(() -> !setAsideNames().isEmpty());
+            await(() -> Objects.requireNonNull(
+                                    cluster.node(1).metadata().image().topics().partition(partition))
+                            .isr()
+                            .size()
+                    == 2);
+            await(() -> Objects.requireNonNull(log(cluster, 1)).damages().isEmpty());
+            assertThat(onLeader).hasBinaryContent(intact);
+            assertThat(records("alone-0")).hasBinaryContent(intact);
+            assertThat(cluster.hazards(DAMAGED).count(Hazard.COMMITTED_RECORDS_AT_RISK))
+                    .isZero();
+        }
+    }
+
+    private List<String> setAsideNames() {
+        return Stream.of(Objects.requireNonNull(
+                        data.resolve("node-" + DAMAGED).toFile().list()))
+                .filter(name -> name.endsWith("-stray"))
+                .toList();
+    }
+
     @Test
     void aCopyInProgressContinuesWhenTheLeaderDropsMoreTombstones() throws Exception {
         try (TestCluster cluster = slowlyThrottling();

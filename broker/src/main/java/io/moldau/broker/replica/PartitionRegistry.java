@@ -11,6 +11,7 @@ import io.moldau.common.time.Time;
 import io.moldau.log.FutureLog;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.dir.LogDirState;
+import io.moldau.log.dir.CorruptLogs;
 import io.moldau.log.dir.LogDirs;
 import io.moldau.log.dir.TrashNames;
 import io.moldau.log.storage.StorageException;
@@ -198,6 +199,10 @@ public final class PartitionRegistry implements AutoCloseable {
     /// Which brokers have replicated with this one lately.
     public PeerActivity peerActivity() {
         return peerActivity;
+    }
+
+    public CorruptLogs corruptLogs() {
+        return logs.corruptLogs();
     }
 
     public int localId() {

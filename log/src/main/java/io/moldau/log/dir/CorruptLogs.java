@@ -12,6 +12,7 @@ import io.moldau.log.storage.LogStorage.Access;
 import io.moldau.log.storage.StorageException;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -106,6 +107,40 @@ public final class CorruptLogs {
         return pending.keySet().stream()
                 .sorted(Comparator.comparing(CorruptLog::path))
                 .toList();
+    }
+
+    /// The folders that this log is the new copy of. Reads no disk.
+    public List<CorruptLog> replacedBy(PartitionLog copy) {
+        return pending().stream()
+                .filter(old -> !old.topicId().equals(Uuid.ZERO)
+                        && old.topicId().equals(copy.topicId())
+                        && old.partition().partition() == copy.topicPartition().partition())
+                .toList();
+    }
+
+    /// For a new copy whose leader cannot read the records at its end: intact batches of the old log that continue it.
+    /// Waits for the disk.
+    ///
+    /// @param offset where the copy ends
+    /// @return empty if there are none
+    public ByteBuffer continuation(PartitionLog copy, long offset) {
+        for (CorruptLog old : replacedBy(copy)) {
+            try {
+                ByteBuffer batches = IntactBatches.read(storage, old, copy, offset);
+                if (batches.hasRemaining()) {
+                    LOG.warn(
+                            "The leader cannot read records, so they are copied from the log that was set aside"
+                                    + " partition={} offset={} folder={}",
+                            copy.topicPartition(),
+                            offset,
+                            old.path());
+                    return batches;
+                }
+            } catch (IOException | UncheckedIOException | ApiException | StorageException e) {
+                LOG.info("A corrupt log that was set aside cannot be read path={} cause={}", old.path(), e.toString());
+            }
+        }
+        return IntactBatches.NONE;
     }
 
     /// Whether its log directory is short of space.

@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.log.LogConfig;
 import io.moldau.log.LogFixture;
 import io.moldau.log.LogMetrics;
+import io.moldau.log.PartitionLog;
 import io.moldau.log.append.AppendOrigin;
+import io.moldau.log.recovery.OffsetFile;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.MockTime;
 import io.moldau.wire.record.RecordBatch;
+import io.moldau.wire.record.RecordBatches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -17,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -124,6 +128,73 @@ class CorruptLogsTest {
 
         assertThat(segments()).containsExactly(5L);
         assertThat(corrupt.isContainedIn(fixture.log())).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 0, 4", "4, 0, 5", "1, 0, -1", "5, 0, -1", "2, 1, -1", "2, -1, -1"})
+    void itContinuesOnlyANewLogThatIsItsPrefix(int copied, int epochDifference, long end) {
+        if (copied > 0) {
+            append(copied, LogFixture.EPOCH + epochDifference);
+        }
+
+        assertThat(endOfContinuation()).isEqualTo(end);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {RecordBatch.BASE_OFFSET_OFFSET + 7, RecordBatch.PARTITION_LEADER_EPOCH_OFFSET + 3, 65})
+    void aCorruptBatchContinuesNoLog(int position) throws IOException {
+        storage.flipBit(SegmentFiles.path(corrupt.path(), 2, SegmentFiles.LOG), 8L * position);
+        append(2, LogFixture.EPOCH);
+
+        assertThat(endOfContinuation()).isEqualTo(-1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 2, 4", "3, 0, -1", "0, 3, -1"})
+    void itContinuesNoLogBelowDroppedTombstones(long ofOld, long ofNew, long end) throws IOException {
+        append(2, LogFixture.EPOCH);
+        OffsetFile.EXPIRED.write(storage, corrupt.path(), ofOld);
+        fixture.log().raiseExpiredBelow(ofNew);
+
+        assertThat(endOfContinuation()).isEqualTo(end);
+    }
+
+    @Test
+    void itContinuesALogPastItsOwnCorruptBatchAndOneUncommittedBatchAtATime() throws IOException {
+        fixture.dirs().corruptLogs().keep(corrupt);
+        IntStream.range(0, 6).forEach(_ -> append(1, LogFixture.EPOCH));
+        fixture.log().setHighWatermark(4);
+        corrupt = Objects.requireNonNull(fixture.dirs().setAsideCorrupt(LogFixture.PARTITION.topicPartition()));
+        storage.flipTwoBits(SegmentFiles.path(corrupt.path(), 0, SegmentFiles.LOG), RecordBatch.LENGTH_OFFSET);
+
+        append(2, LogFixture.EPOCH);
+        assertThat(endOfContinuation()).isEqualTo(4);
+        append(2, LogFixture.EPOCH);
+        assertThat(endOfContinuation()).isEqualTo(5);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0, false, 4", "0, 0, true, -1", "2, 0, true, 4", "2, -1, false, -1"})
+    void itsCheckpointShowsWhetherANewEpochContinuesALog(int copied, int epochDifference, boolean compact, long end) {
+        fixture.dirs().corruptLogs().keep(corrupt);
+        append(2, LogFixture.EPOCH);
+        append(2, LogFixture.EPOCH + 1);
+        fixture.log().setHighWatermark(4);
+        fixture.log().flush();
+        fixture.dirs().setAsideCorrupt(LogFixture.PARTITION.topicPartition());
+        if (copied > 0) {
+            append(copied, LogFixture.EPOCH + epochDifference);
+        }
+        fixture.config(LogConfig.DEFAULTS.toBuilder().compact(compact).build());
+
+        assertThat(endOfContinuation()).isEqualTo(end);
+    }
+
+    /// -1 if there is none.
+    private long endOfContinuation() {
+        PartitionLog copy = fixture.log();
+        var batches = RecordBatches.toList(fixture.dirs().corruptLogs().continuation(copy, copy.logEndOffset()));
+        return batches.isEmpty() ? -1 : batches.getLast().nextOffset();
     }
 
     @Test

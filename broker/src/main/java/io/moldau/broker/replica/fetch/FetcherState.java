@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 record FetcherState(
         int leaderEpoch, long fetchOffset, int lastFetchedEpoch, Phase phase, int failures, long retryNanos) {
 
+    private static final int STALLED_FAILURES = 4;
+
     /// What the follower waits for.
     enum Phase {
         /// The leader's answer, or the turn to ask for it.
@@ -124,6 +126,19 @@ record FetcherState(
         };
     }
 
+    /// Whether the leader keeps failing to read the next records. True at doubling intervals, since a search for them
+    /// elsewhere reads the disk.
+    boolean isStalledBy(LeaderAnswer answer) {
+        return answer instanceof LeaderAnswer.Failed(Errors error)
+                && (error == Errors.CORRUPT_MESSAGE || error == Errors.KAFKA_STORAGE_ERROR)
+                && failures >= STALLED_FAILURES
+                && Integer.bitCount(failures) == 1;
+    }
+
+    FetcherState applying() {
+        return in(Phase.APPLYING);
+    }
+
     FetcherState withLastEpoch(int epoch) {
         return new FetcherState(leaderEpoch, fetchOffset, epoch, phase, failures, retryNanos);
     }
@@ -148,7 +163,7 @@ record FetcherState(
         return new FetcherState(leaderEpoch, fetchOffset, lastFetchedEpoch, next, failures, retryNanos);
     }
 
-    private FetcherState backedOff(BackOff backOff, long nowNanos) {
+    FetcherState backedOff(BackOff backOff, long nowNanos) {
         int more = failures + 1;
         return new FetcherState(
                 leaderEpoch,

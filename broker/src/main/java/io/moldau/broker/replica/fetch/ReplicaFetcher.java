@@ -19,6 +19,7 @@ import io.moldau.common.FaultHandler;
 import io.moldau.common.Uuid;
 import io.moldau.common.time.Time;
 import io.moldau.common.time.Timer;
+import io.moldau.log.dir.CorruptLogs;
 import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.metadata.partition.EpochGenerations;
 import io.moldau.wire.message.FetchRequestData;
@@ -31,6 +32,7 @@ import io.moldau.wire.message.FetchResponseData.FetchableTopicResponse;
 import io.moldau.wire.message.FetchResponseData.PartitionData;
 import io.moldau.wire.protocol.BufferRecords;
 import io.moldau.wire.protocol.HeapRecords;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -79,6 +81,7 @@ final class ReplicaFetcher {
             LeaderEndpoints endpoints,
             HungUpBrokers hungUp,
             PeerActivity activity,
+            CorruptLogs corruptLogs,
             FetcherSettings settings,
             Time time,
             Timer timer,
@@ -137,6 +140,9 @@ final class ReplicaFetcher {
 
         /// Until it has, the replica cannot tell that it has caught up.
         private boolean hasLeaderHighWatermark;
+
+        /// The end of the records that came from a set-aside log. If the leader truncates them, they are not used again.
+        private long salvagedUpTo;
 
         Followed(Key key, Partition partition, FollowerTerm term) {
             this.key = key;
@@ -644,6 +650,13 @@ final class ReplicaFetcher {
             applied(it, asked, 0, new FollowerOutcome.Failed(e.error(), String.valueOf(e.getMessage())));
             return;
         }
+        if (asked.isStalledBy(answer)
+                && asked.fetchOffset() >= it.salvagedUpTo
+                && !services.corruptLogs().replacedBy(it.partition.log()).isEmpty()) {
+            enter(it, asked.applying());
+            it.partition.diskThreads().execute(() -> salvage(it, asked));
+            return;
+        }
         FetcherState.Step step =
                 asked.on(answer, epochs, backOff, services.time().nanoseconds());
         enter(it, step.next());
@@ -702,6 +715,36 @@ final class ReplicaFetcher {
                         .execute(() -> it.partition.startAgainAsFollower(
                                 it.term, offset, outcome -> mailbox.submit(() -> applied(it, asked, 0, outcome))));
         }
+    }
+
+    /// On a thread that may wait for the disk. The leader repairs its records only from an in-sync replica, so a new
+    /// copy that has them in its old log has to get past them by itself.
+    private void salvage(Followed it, FetcherState asked) {
+        ByteBuffer batches = services.corruptLogs().continuation(it.partition.log(), asked.fetchOffset());
+        if (!batches.hasRemaining()) {
+            mailbox.submit(() -> {
+                if (followed.get(it.key) == it) {
+                    enter(it, asked.backedOff(backOff, services.time().nanoseconds()));
+                    go();
+                }
+            });
+            return;
+        }
+        int size = batches.remaining();
+        // Without a high watermark, since the leader has yet to confirm them.
+        it.partition.appendAsFollower(
+                it.term,
+                asked.fetchOffset(),
+                HeapRecords.of(batches),
+                -1,
+                outcome -> mailbox.submit(() -> {
+                    if (outcome instanceof FollowerOutcome.Position position) {
+                        it.salvagedUpTo = position.logEndOffset();
+                        it.compared = false;
+                        it.hasLeaderHighWatermark = false;
+                    }
+                    applied(it, asked, size, outcome);
+                }));
     }
 
     /// What the leader sent is being appended, and then perhaps forced. Owned by the mailbox.

@@ -66,6 +66,7 @@ public final class ReplicaFetchers implements MetadataPublisher, AutoCloseable {
                 endpoints,
                 hungUp,
                 partitions.peerActivity(),
+                partitions.corruptLogs(),
                 settings,
                 time,
                 timer,
