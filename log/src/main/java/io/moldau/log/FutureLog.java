@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
 /// Kafka's future replica, in `<topic>-<n>.<hex>-future`.
 ///
 /// The copy is made of the log's own files, segment by segment, while the log is written to,
-/// compacted and shortened. Each batch's checksum is looked at on the way. [#step] copies a
+/// compacted and shortened. Each batch's checksum is verified on the way, and the copy is read back. [#step] copies a
 /// little, [#prepare] makes what there is durable, [#swap] copies the rest under the log's lock
 /// and renames the directory.
 ///
@@ -68,6 +68,7 @@ public final class FutureLog {
     private static final class Part {
         final LogSegment source;
         final LogSegment copy;
+        final ReadBack readBack = new ReadBack();
         /// Up to here the file has bytes of an earlier run.
         int reusable;
         int copied;
@@ -110,6 +111,7 @@ public final class FutureLog {
     private boolean begun;
     private int seenTruncations = -1;
     private LeaderEpochHistory durableEpochs = LeaderEpochHistory.EMPTY;
+    private boolean caughtUp;
     private boolean prepared;
     private long durableUpTo = -1;
     private boolean closed;
@@ -182,7 +184,10 @@ public final class FutureLog {
         }
         try (view) {
             reconcile(view.segments(), view.truncations());
+            // First, so that it adds nothing to what the swap has to copy. Faster than the copy, so that it catches up.
+            readBack(view.segments(), 2L * budget, caughtUp);
             int done = copy(view.segments(), budget, buffer);
+            caughtUp = done < budget;
             sizeInBytes = parts.values().stream().mapToLong(part -> part.copied).sum();
             if (done < budget && isAllCopied(view.segments())) {
                 endOffset = Math.max(endOffset, view.logEndOffset());
@@ -190,6 +195,36 @@ public final class FutureLog {
             return done;
         } catch (IOException e) {
             throw log.readFailed(e);
+        }
+    }
+
+    /// How much of the copy has not been read back. [#prepare] reads all of that.
+    public synchronized long unverifiedBytes() {
+        return parts.values().stream()
+                .mapToLong(part -> part.readBack.unverifiedBytes())
+                .sum();
+    }
+
+    /// @param includesUnfinished whether also segments that are not fsynced yet, whose read has to wait for their writes
+    private void readBack(List<LogSegment> segments, long budget, boolean includesUnfinished) {
+        long leftToRead = budget;
+        for (var segment : segments) {
+            if (parts.get(segment) instanceof Part part && (part.complete || includesUnfinished)) {
+                while (leftToRead > 0 && part.readBack.unverifiedBytes() > 0) {
+                    leftToRead -= part.readBack.unverifiedBytes();
+                    onTarget(() -> verifyNextWrite(part));
+                    leftToRead += part.readBack.unverifiedBytes();
+                }
+            }
+        }
+    }
+
+    private void verifyNextWrite(Part part) throws IOException {
+        if (!part.copy.hasWholeFile() || !part.readBack.verifyNext(storage, part.copy.path())) {
+            throw new ApiException(
+                    Errors.KAFKA_STORAGE_ERROR,
+                    "'" + part.copy.path() + "' was deleted during the move, or does not read back as it was written."
+                            + " Check that disk, and request the move again.");
         }
     }
 
@@ -443,6 +478,7 @@ public final class FutureLog {
     }
 
     private void write(Part part, ByteBuffer bytes) {
+        part.readBack.wrote(part.copied, bytes);
         onTarget(() -> {
             if (part.copied + bytes.remaining() <= part.reusable) {
                 var there = ByteBuffer.allocate(bytes.remaining());
@@ -532,6 +568,7 @@ public final class FutureLog {
                 storage.syncDirectory(directory);
                 storage.syncDirectory(logDir);
             });
+            readBack(view.segments(), Long.MAX_VALUE, true);
             durableUpTo = end;
             prepared = true;
         } catch (IOException e) {

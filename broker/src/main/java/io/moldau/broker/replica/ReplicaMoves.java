@@ -248,7 +248,7 @@ public final class ReplicaMoves {
             logs.moves().abandon(copy);
             return ENDED;
         }
-        if (done >= BUDGET) {
+        if (done >= BUDGET || copy.unverifiedBytes() > BUDGET) {
             return 0;
         }
         if (!isAnnounced(partition, copy.logDir())) {

@@ -5,6 +5,7 @@ import io.moldau.common.Uuid;
 import io.moldau.log.LogMoves;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.clean.CleaningPace;
+import io.moldau.log.scrub.Damage;
 import io.moldau.log.scrub.LogScrub;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.StorageException;
@@ -180,6 +181,20 @@ final class DuplicateLogs {
                                 && lastEpoch(earlier) <= lastEpoch(later)
                                 && hasLastRecordOf(later, earlier)
                                 && isIntact(later));
+    }
+
+    /// After [#isCoveredBy], which has scrubbed the copy. Whether the copy has corrupt records and has not changed since
+    /// the move, while its source is intact.
+    boolean canReplaceCorruptCopy(PartitionLog source, PartitionLog copy) {
+        return copy.damages().stream().anyMatch(Damage::ofRecords)
+                && holdsOnceOpen(
+                        source,
+                        copy,
+                        () -> source.topicId().equals(copy.topicId())
+                                && compareRecords(source, copy) == 0
+                                && source.electionEpoch() == copy.electionEpoch()
+                                && source.expiredBelow() == copy.expiredBelow()
+                                && isIntact(source));
     }
 
     /// A log that was truncated after the move can have other records at the same offsets.

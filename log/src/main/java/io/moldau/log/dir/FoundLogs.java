@@ -156,6 +156,12 @@ final class FoundLogs {
             setOtherAside(choice);
             return;
         }
+        boolean isCovered = duplicates.isCoveredBy(other, current);
+        if (!isCovered && duplicates.canReplaceCorruptCopy(other, current)) {
+            logs.put(other.topicPartition(), other);
+            setOtherAside(new Choice(other, current, Evidence.RECORDS));
+            return;
+        }
         LOG.info(
                 "A partition has moved partition={} from={} to={}",
                 current.topicPartition(),
@@ -164,7 +170,7 @@ final class FoundLogs {
         if (duplicates.hasOnlyLeftAnEntry(other, current)) {
             missingFolders.remove(idOf(other));
         }
-        retire(other, duplicates.isCoveredBy(other, current));
+        retire(other, isCovered);
     }
 
     /// Both may hold acknowledged records, as when a disk was missing for a while, so a person has to look.

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.zip.CRC32C;
 
 /// Files and directories as the log sees them. Real in [NioLogStorage]; a simulated one in the tests tears
 /// writes, forgets bytes that were not forced, flips bits, fails and runs full.
@@ -103,6 +104,17 @@ public interface LogStorage {
     /// Reads the start of a file and discards it, to test the disk. Bypasses the page cache where that is possible.
     default void readFromDevice(Path path) throws IOException {
         readAll(path);
+    }
+
+    /// The CRC-32C of that range of a file, or of the part that it has. Bypasses the page cache where that is possible.
+    default long checksumOnDevice(Path path, long position, int length) throws IOException {
+        var bytes = ByteBuffer.allocate(length);
+        try (var file = open(path, Access.READ)) {
+            file.read(bytes, position);
+        }
+        var crc = new CRC32C();
+        crc.update(bytes.flip());
+        return crc.getValue();
     }
 
     /// Takes an exclusive lock that other processes see, until the returned handle is closed.

@@ -20,6 +20,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.zip.CRC32C;
 
 /// The operating system's files.
 public final class NioLogStorage implements LogStorage {
@@ -259,6 +260,35 @@ public final class NioLogStorage implements LogStorage {
         try (channel;
                 var arena = Arena.ofConfined()) {
             channel.read(arena.allocate(block, block).asByteBuffer(), 0);
+        }
+    }
+
+    @Override
+    public long checksumOnDevice(Path path, long position, int length) throws IOException {
+        long block;
+        FileChannel channel;
+        try {
+            block = Files.getFileStore(path).getBlockSize();
+            channel = FileChannel.open(path, StandardOpenOption.READ, ExtendedOpenOption.DIRECT);
+        } catch (IOException | UnsupportedOperationException _) {
+            return LogStorage.super.checksumOnDevice(path, position, length);
+        }
+        int skipped = (int) (position % block);
+        int wanted = skipped + length;
+        try (channel;
+                var arena = Arena.ofConfined()) {
+            ByteBuffer blocks =
+                    arena.allocate(Math.ceilDiv(wanted, block) * block, block).asByteBuffer();
+            // Only the end of the file leaves a partial block, from where direct I/O cannot continue.
+            int read = 1;
+            while (read > 0 && blocks.position() < wanted && blocks.position() % block == 0) {
+                read = channel.read(blocks, position - skipped + blocks.position());
+            }
+            var crc = new CRC32C();
+            crc.update(blocks.slice(skipped, Math.clamp(blocks.position() - skipped, 0, length)));
+            return crc.getValue();
+        } catch (IOException e) {
+            throw new DiskException(path, "read", e);
         }
     }
 

@@ -183,6 +183,11 @@ public final class WatchedStorage implements LogStorage {
     }
 
     @Override
+    public long checksumOnDevice(Path path, long position, int length) throws IOException {
+        return get(callsOf(path).slow, () -> storage.checksumOnDevice(path, position, length));
+    }
+
+    @Override
     public Closeable lock(Path path) throws IOException {
         return get(callsOf(path).quick, () -> storage.lock(path));
     }

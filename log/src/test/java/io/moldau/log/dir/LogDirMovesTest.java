@@ -23,6 +23,7 @@ import io.moldau.log.producer.ProducerStates;
 import io.moldau.log.recovery.SegmentGaps;
 import io.moldau.log.recovery.SkippedRangeFile;
 import io.moldau.log.scrub.SoundRecords;
+import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.log.storage.StorageException;
 import io.moldau.testing.MockTime;
@@ -47,6 +48,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Moves between log directories: that what was written is there afterwards, and once, whatever
@@ -177,6 +179,34 @@ class LogDirMovesTest {
         machine.dirs.close();
         machine.dirs = machine.open(FIRST, SECOND);
         assertThat(values(machine.log())).containsExactly("closed", "active");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 7, false", "0, 65, false", "0, 4000, false", "2, 65, false", "0, 65, true"})
+    void aMoveWhoseCopyReadsBackWrongFailsAndKeepsItsSource(long segment, int position, boolean badSector)
+            throws IOException {
+        var machine = new Machine(1);
+        String large = "large ".repeat(1_000);
+        machine.append("closed");
+        machine.append(large);
+        machine.log().roll();
+        machine.append("active");
+        var move = machine.begin(SECOND);
+        move.step(1 << 20, ByteBuffer.allocate(1 << 10));
+        Path file = SegmentFiles.path(move.directory(), segment, SegmentFiles.LOG);
+        if (badSector) {
+            machine.storage.failReadsAt(file, position);
+        } else {
+            machine.storage.flipTwoBits(file, position);
+        }
+
+        assertThatThrownBy(() -> machine.finish(move))
+                .isInstanceOf(ApiException.class)
+                .hasMessageContaining(file.toString());
+
+        assertThat(machine.dirs.directories()).allMatch(LogDirState.Online.class::isInstance);
+        assertThat(machine.log().logDir()).isEqualTo(FIRST);
+        assertThat(values(machine.log())).containsExactly("closed", large, "active");
     }
 
     @Test
@@ -543,6 +573,41 @@ class LogDirMovesTest {
 
         assertThat(machine.directoriesOf("-delete")).hasSize(fault.equals("none") ? 1 : 0);
         assertThat(machine.directoriesOf("-stray")).hasSize(fault.equals("none") ? 0 : 1);
+        if (fault.endsWith("corrupt")) {
+            assertThat(machine.log().logDir()).isEqualTo(FIRST);
+            assertThat(values(machine.log())).hasSize(9);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"appended", "records deleted", "led", "source corrupt"})
+    void aCorruptCopyIsUsedUnlessItsSourceCanReplaceIt(String change) throws IOException {
+        var machine = new Machine(1);
+        IntStream.range(0, 3).forEach(i -> machine.append("value " + i));
+        machine.log().roll();
+        machine.append("active");
+        machine.dirs.flushAll();
+        var move = machine.begin(SECOND);
+        IntStream.range(0, 10).forEach(_ -> step(move));
+        move.prepare();
+        assertThat(move.swap()).isNotNull();
+        machine.log().setHighWatermark(4);
+        switch (change) {
+            case "appended" -> machine.append("later");
+            case "records deleted" -> machine.log().advanceLogStartOffset(1);
+            case "led" -> machine.log().saveLedEpoch(5);
+            default -> machine.storage.flipTwoBits(FIRST.resolve("topic-0/00000000000000000000.log"), 65);
+        }
+        machine.dirs.flushAll();
+        machine.storage.killProcess();
+        Path corrupt = SECOND.resolve("topic-0/00000000000000000000.log");
+        machine.storage.flipTwoBits(corrupt, machine.storage.size(corrupt) - 3);
+
+        machine.dirs = machine.open(FIRST, SECOND);
+
+        assertThat(machine.log().logDir()).isEqualTo(SECOND);
+        assertThat(machine.directoriesOf("-delete")).isEmpty();
+        assertThat(machine.directoriesOf("-stray")).isNotEmpty().allMatch(folder -> folder.startsWith(FIRST));
     }
 
     private enum Crash {
