@@ -40,6 +40,10 @@ public final class LogRenewal {
     private static final Logger LOG = LoggerFactory.getLogger(LogRenewal.class);
 
     private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /// Time for a repair, and for an eligible leader that has the corrupt records to join the ISR.
+    private static final long BLOCKING_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private static final String SUBJECT = "corrupt logs";
 
     /// What there is to do for a replica without a usable log.
@@ -118,6 +122,9 @@ public final class LogRenewal {
     /// The replicas that are reported as lost, with their old logs.
     private final Map<TopicPartition, PartitionLog> givenUp = new ConcurrentHashMap<>();
 
+    /// Owned by the thread that looks: since when each log has kept a running eligible leader out of the ISR.
+    private Map<PartitionLog, Long> blockingSince = Map.of();
+
     public LogRenewal(
             LogDirs logs,
             PartitionRegistry partitions,
@@ -140,6 +147,7 @@ public final class LogRenewal {
     public void look() {
         var budgets = new HashMap<Path, CopyBudget>();
         boolean mayBegin = admitted.isEmpty();
+        markBlockingLogs();
         for (PartitionLog log : logs.watchedLogs()) {
             boolean lastInSync = log.isOutdated() && step(log.topicPartition()) == Step.KEEP;
             if (lastInSync && blocksEligibleLeader(log)) {
@@ -165,6 +173,22 @@ public final class LogRenewal {
         partitions.retryOffline(gate);
         setAside.look();
         reportRefused();
+    }
+
+    /// A failed repair marks them too, but the next attempt can be ten minutes away.
+    private void markBlockingLogs() {
+        long now = time.nanoseconds();
+        var blocking = new HashMap<PartitionLog, Long>();
+        for (PartitionLog log : logs.watchedLogs()) {
+            if (blocksEligibleLeader(log) && step(log.topicPartition()) == Step.KEEP) {
+                long since = blockingSince.getOrDefault(log, now);
+                blocking.put(log, since);
+                if (now - since >= BLOCKING_NANOS) {
+                    log.setOutdated(true);
+                }
+            }
+        }
+        blockingSince = blocking;
     }
 
     /// Such a replica can stay the leader, so the metadata shows no fault.
