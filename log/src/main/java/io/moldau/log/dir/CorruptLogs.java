@@ -3,7 +3,6 @@ package io.moldau.log.dir;
 import io.moldau.common.ApiException;
 import io.moldau.common.Uuid;
 import io.moldau.log.PartitionLog;
-import io.moldau.log.epoch.LeaderEpochCheckpoint;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.space.SpaceLevel;
 import io.moldau.log.storage.LogFile;
@@ -67,7 +66,7 @@ public final class CorruptLogs {
         try {
             return log.epochForOffset(offset);
         } catch (ApiException refused) {
-            return storedEpochAt(log, offset);
+            return StoredEpochs.read(storage, log.directory()).epochForOffset(offset);
         }
     }
 
@@ -75,19 +74,7 @@ public final class CorruptLogs {
         try {
             return log.view().latestEpoch();
         } catch (ApiException | StorageException unusable) {
-            return storedEpochAt(log, Long.MAX_VALUE);
-        }
-    }
-
-    private int storedEpochAt(PartitionLog log, long offset) {
-        Path file = log.directory().resolve(LeaderEpochCheckpoint.FILE_NAME);
-        try {
-            return LeaderEpochCheckpoint.parse(storage.readAll(file))
-                    .map(epochs -> epochs.epochForOffset(offset))
-                    .orElse(-1);
-        } catch (IOException e) {
-            LOG.info("The leader epochs of a corrupt log cannot be read file={} cause={}", file, e.toString());
-            return -1;
+            return StoredEpochs.read(storage, log.directory()).epochForOffset(Long.MAX_VALUE);
         }
     }
 

@@ -56,11 +56,16 @@ final class DuplicateLogs {
         Choice byHistory = chooseByHistory(first, second);
         PartitionLog current = byHistory.current();
         PartitionLog other = byHistory.other();
+        // First, since a log that has no records forgets its epoch when it is opened.
+        int storedEpoch = StoredEpochs.read(storage, other.directory()).latestEpoch();
         if (hasFolder(current)
                 && hasFolder(other)
                 && !current.topicId().equals(Uuid.ZERO)
                 && current.topicId().equals(other.topicId())
-                && holdsOnceOpen(other, current, () -> hasLaterRecords(other, current))) {
+                && holdsOnceOpen(
+                        other,
+                        current,
+                        () -> hasLaterRecords(other, current) || wasEmptiedLater(other, storedEpoch, current))) {
             return new Choice(other, current, Evidence.RECORDS);
         }
         if (byHistory.evidence() != Evidence.RUN_MARKS
@@ -95,6 +100,14 @@ final class DuplicateLogs {
         }
         // A leader can commit the records of earlier epochs without appending any.
         return log.electionEpoch() >= other.electionEpoch() && compareRecords(log, other) > 0;
+    }
+
+    /// Whether retention or DeleteRecords has left nothing of a log that had got past the other.
+    private static boolean wasEmptiedLater(PartitionLog log, int epoch, PartitionLog other) {
+        return isEmpty(log)
+                && !isEmpty(other)
+                && log.logStartOffset() >= other.logEndOffset()
+                && epoch >= other.electionEpoch();
     }
 
     private static int compareRecords(PartitionLog log, PartitionLog other) {
@@ -183,8 +196,8 @@ final class DuplicateLogs {
                                 && isIntact(later));
     }
 
-    /// After [#isCoveredBy], which has scrubbed the copy. Whether the copy has corrupt records and has not changed since
-    /// the move, while its source is intact.
+    /// After [#isCoveredBy], which has scrubbed the copy. Whether the copy has corrupt records and has not changed
+    /// since the move, while its source is intact.
     boolean canReplaceCorruptCopy(PartitionLog source, PartitionLog copy) {
         return copy.damages().stream().anyMatch(Damage::ofRecords)
                 && holdsOnceOpen(

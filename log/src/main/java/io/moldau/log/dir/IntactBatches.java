@@ -1,7 +1,6 @@
 package io.moldau.log.dir;
 
 import io.moldau.log.PartitionLog;
-import io.moldau.log.epoch.LeaderEpochCheckpoint;
 import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.log.recovery.OffsetFile;
 import io.moldau.log.scrub.SegmentCheck;
@@ -12,7 +11,6 @@ import io.moldau.wire.record.RecordBatch;
 import io.moldau.wire.record.RecordBatches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -45,7 +43,7 @@ final class IntactBatches {
             return NONE;
         }
         int lastEpoch = isEmpty ? -1 : copy.epochForOffset(offset - 1);
-        LeaderEpochHistory stored = storedEpochs(storage, old);
+        LeaderEpochHistory stored = StoredEpochs.read(storage, old.path());
         boolean isPrefix = isEmpty || (lastEpoch >= 0 && lastEpoch == stored.epochForOffset(offset - 1));
         // The checkpoint can lack the latest epochs. A batch of the copy's last epoch does not need it.
         Predicate<RecordBatch> hasFittingEpoch = batch -> batch.partitionLeaderEpoch() >= 0
@@ -61,13 +59,6 @@ final class IntactBatches {
         }
     }
 
-    private static LeaderEpochHistory storedEpochs(LogStorage storage, CorruptLog old) throws IOException {
-        Path file = old.path().resolve(LeaderEpochCheckpoint.FILE_NAME);
-        return storage.exists(file)
-                ? LeaderEpochCheckpoint.parse(storage.readAll(file)).orElse(LeaderEpochHistory.EMPTY)
-                : LeaderEpochHistory.EMPTY;
-    }
-
     private static ByteBuffer readFrom(LogSegment segment, int position) throws IOException {
         var header = segment.headers(ByteBuffer.allocate(RecordBatch.HEADER_SIZE));
         if (!header.moveTo(position, segment.sizeInBytes()) || header.sizeInBytes() > MAX_BATCH_BYTES) {
@@ -80,15 +71,14 @@ final class IntactBatches {
 
     /// No checksum covers the offset and the epoch of a batch. The leader may have discarded uncommitted batches, so
     /// of those only the one that it has just failed to read is taken.
-    private static ByteBuffer fitting(ByteBuffer bytes, long offset, Predicate<RecordBatch> hasFittingEpoch, long highWatermark) {
+    private static ByteBuffer fitting(
+            ByteBuffer bytes, long offset, Predicate<RecordBatch> hasFittingEpoch, long highWatermark) {
         int end = 0;
         long next = offset;
         var batches = new RecordBatches(bytes.duplicate());
         while ((end == 0 || next < highWatermark) && batches.tryNext() == RecordBatches.Step.BATCH) {
             RecordBatch batch = batches.batch();
-            if (!batch.isCrcValid()
-                    || batch.baseOffset() != next
-                    || !hasFittingEpoch.test(batch)) {
+            if (!batch.isCrcValid() || batch.baseOffset() != next || !hasFittingEpoch.test(batch)) {
                 break;
             }
             next = batch.nextOffset();

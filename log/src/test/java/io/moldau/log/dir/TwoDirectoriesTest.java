@@ -244,6 +244,26 @@ class TwoDirectoriesTest {
         assertThat(open().logs()).singleElement().returns(SECOND, PartitionLog::logDir);
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, 3, /second", "1, 3, /second", "-1, 3, /first", "1, 0, /first"})
+    void anEmptiedLogWinsOnlyIfItIsLaterByOffsetAndEpoch(int newEpochs, int end, Path current) throws IOException {
+        runWithoutTheFirstDirectory();
+        leaderEpoch += newEpochs;
+        IntStream.range(0, end).forEach(_ -> append(0, SECOND));
+        PartitionLog emptied = dirs.getOrCreate(new TopicIdPartition(topicId, new TopicPartition("topic", 0)), CONFIG);
+        if (end == 0) {
+            emptied.beginEpoch(leaderEpoch);
+            emptied.saveLedEpoch(leaderEpoch);
+        }
+        emptied.advanceLogStartOffset(end);
+        dirs.close();
+        dirs = LogDirs.open(List.of(FIRST), disk, time, LogDirsConfig.defaults(new Random(1)), LogMetrics.NONE);
+        dirs.runMarks().registered(7);
+        dirs.close();
+
+        assertThat(open().logs()).singleElement().returns(current, PartitionLog::logDir);
+    }
+
     @Test
     void aLaterRecordDoesNotDisplaceTheLogOfALaterLeader() throws IOException {
         append(0, FIRST);
