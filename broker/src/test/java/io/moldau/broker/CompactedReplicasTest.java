@@ -11,6 +11,7 @@ import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.dir.LogCleaner;
 import io.moldau.log.scrub.LogScrub;
 import io.moldau.log.segment.SegmentFiles;
+import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.testing.Await;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
@@ -233,6 +234,31 @@ class CompactedReplicasTest {
         assertThat(List.of(log(LEADER), log(FOLLOWER))).isEqualTo(logs);
         assertThat(records(LEADER)).contains("first-value");
         assertThat(records(FOLLOWER)).contains("kept-value");
+    }
+
+    @Test
+    void aNewReplicaIsRepairedInPlaceAndRepairsItsLeaderBeforeItHasCompacted() throws Exception {
+        Await.until(
+                "the tombstone is dropped",
+                () -> compact(FOLLOWER) && compact(LEADER) && !records(LEADER).contains("deleted-key"));
+        Path folder = log(FOLLOWER).directory();
+        cluster.stop(FOLLOWER);
+        Files.move(folder, data.resolve("removed"));
+        restart();
+        await(() -> cluster.node(LEADER).metadata().image().topics().partition(PARTITION)
+                        instanceof PartitionRegistration partition
+                && partition.isr().size() == 2
+                && cluster.node(FOLLOWER).logDirs().get(PARTITION) instanceof PartitionLog log
+                && log.highWatermark() == log(LEADER).logEndOffset());
+        List<PartitionLog> logs = List.of(log(LEADER), log(FOLLOWER));
+        assertThat(log(FOLLOWER).cleanedUpTo()).isLessThan(log(LEADER).expiredBelow());
+
+        repair(FOLLOWER, "kept-value");
+        repair(LEADER, "first-value");
+
+        assertThat(List.of(log(LEADER), log(FOLLOWER))).isEqualTo(logs);
+        assertThat(records(FOLLOWER)).contains("kept-value");
+        assertThat(records(LEADER)).contains("first-value");
     }
 
     @Test

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -249,8 +250,8 @@ class DamagedReplicaTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, delete", "5, delete", "5, compact"})
-    void aNewCopyTakesFromTheOldLogWhatIsCorruptOnItsLeader(int corruptOffset, String policy) throws Exception {
+    @CsvSource({"0, delete, true", "5, compact, true", "9, delete, false"})
+    void aNewCopyTakesFromTheOldLogWhatIsCorruptOnItsLeader(int corruptOffset, String policy, boolean refused) throws Exception {
         var partition = new TopicPartition("alone", 0);
         try (TestCluster cluster =
                         TestCluster.combined(data, 1).addBroker(DAMAGED).start();
@@ -264,18 +265,22 @@ class DamagedReplicaTest {
                 producer.send(new ProducerRecord<>("alone", new byte[] {(byte) i}, new byte[200_000]))
                         .get();
             }
-            cluster.stop(DAMAGED);
             byte[] intact = Files.readAllBytes(records("alone-0"));
-            try (var file = new RandomAccessFile(records("alone-0").toFile(), "rw")) {
-                file.setLength(file.length() - 1);
-            }
             Path onLeader = data.resolve("node-1/alone-0/00000000000000000000.log");
             try (var file = new RandomAccessFile(onLeader.toFile(), "rw")) {
                 file.seek(file.length() / 10 * corruptOffset + 500);
                 file.writeLong(-1);
             }
 
-            cluster.start();
+            if (refused) {
+                cluster.stop(DAMAGED);
+                Files.write(records("alone-0"), Arrays.copyOf(intact, intact.length - 1));
+                cluster.start();
+            } else {
+                // Otherwise the last batch could be served from memory.
+                Objects.requireNonNull(log(cluster, 1)).roll();
+                Objects.requireNonNull(log(cluster, DAMAGED)).setOutdated(true);
+            }
 
             await(() -> !setAsideNames().isEmpty());
             await(() -> Objects.requireNonNull(
