@@ -205,7 +205,7 @@ public final class FutureLog {
                 .sum();
     }
 
-    /// @param includesUnfinished whether also segments that are not fsynced yet, whose read has to wait for their writes
+    /// @param includesUnfinished also segments that are not fsynced yet, whose read waits for their writes
     private void readBack(List<LogSegment> segments, long budget, boolean includesUnfinished) {
         long leftToRead = budget;
         for (var segment : segments) {

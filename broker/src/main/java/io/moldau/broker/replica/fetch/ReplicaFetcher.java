@@ -141,7 +141,7 @@ final class ReplicaFetcher {
         /// Until it has, the replica cannot tell that it has caught up.
         private boolean hasLeaderHighWatermark;
 
-        /// The end of the records that came from a set-aside log. If the leader truncates them, they are not used again.
+        /// The end of the records that came from a set-aside log. Those that the leader rejects are not retried.
         private long salvagedUpTo;
 
         Followed(Key key, Partition partition, FollowerTerm term) {
