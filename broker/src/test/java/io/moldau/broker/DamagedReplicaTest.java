@@ -251,7 +251,8 @@ class DamagedReplicaTest {
 
     @ParameterizedTest
     @CsvSource({"0, delete, true", "5, compact, true", "9, delete, false"})
-    void aNewCopyTakesFromTheOldLogWhatIsCorruptOnItsLeader(int corruptOffset, String policy, boolean refused) throws Exception {
+    void aNewCopyTakesFromTheOldLogWhatIsCorruptOnItsLeader(int corruptOffset, String policy, boolean refused)
+            throws Exception {
         var partition = new TopicPartition("alone", 0);
         try (TestCluster cluster =
                         TestCluster.combined(data, 1).addBroker(DAMAGED).start();
