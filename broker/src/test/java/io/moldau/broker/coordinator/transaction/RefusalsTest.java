@@ -71,7 +71,7 @@ class RefusalsTest {
             case "verify" -> {
                 var response = new Answer<Map<TopicPartition, Errors>>();
                 it.shell().run(it.shard().verify(producer, Set.of(A0), response));
-                yield response.get().get(A0);
+                yield response.get().values().iterator().next();
             }
             case "commit-v0" -> it.end(producer, true, 0).get().error();
             case "commit-v2" -> it.end(producer, true, 2).get().error();
