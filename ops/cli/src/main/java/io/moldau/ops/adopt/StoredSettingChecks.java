@@ -6,6 +6,7 @@ import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.record.ConfigRecord;
 import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.ops.settings.ConfigProviders;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -27,11 +28,23 @@ final class StoredSettingChecks {
         image.configs().resources().forEach((resource, overrides) -> {
             var kept = new TreeMap<String, String>();
             overrides.forEach((name, value) -> {
+                boolean hasPlaceholder =
+                        resource.type() == ConfigResource.Type.BROKER && ConfigProviders.hasPlaceholder(value);
                 if (REMOVED.contains(name.replaceFirst("^log\\.", ""))) {
                     drop(delta, resource, name, "Kafka 4.0 has removed it too", findings);
                 } else if (isOfUnregisteredBroker(resource, image)
-                        && validator.validate(resource, Map.of(name, value)).isPresent()) {
+                        && (hasPlaceholder
+                                || validator
+                                        .validate(resource, Map.of(name, value))
+                                        .isPresent())) {
                     drop(delta, resource, name, "Moldau refuses it, and the broker is no longer registered", findings);
+                } else if (hasPlaceholder) {
+                    findings.block(
+                            "stored_setting",
+                            name + " of " + subject(resource) + " has a config provider's placeholder. Moldau resolves"
+                                    + " these only in the settings file, and would take this one literally.",
+                            "Put it into the settings file, with the stored settings that belong to it, such as a key"
+                                    + " store's location. Restart Kafka, then delete them with kafka-configs.sh.");
                 } else if (name.equals("remote.storage.enable") && Boolean.parseBoolean(value.strip())) {
                     findings.block(
                             "tiered_storage",

@@ -22,6 +22,7 @@ import io.moldau.metadata.quorum.admission.AdoptedMetadata;
 import io.moldau.metadata.record.ClusterRecord;
 import io.moldau.metadata.record.CountersRecord;
 import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.ops.adopt.kraft.ConfigRecord;
 import io.moldau.ops.adopt.kraft.FeatureLevelRecord;
 import io.moldau.ops.adopt.kraft.NoOpRecord;
 import io.moldau.ops.adopt.kraft.RemoveTopicRecord;
@@ -141,6 +142,20 @@ class AdoptCommandTest {
         try (var _ = storage.lock(quorum.resolve(".lock"))) {
             assertThat(adopt("--undo").toString()).contains("is in use by a running node");
         }
+    }
+
+    @Test
+    void aStoredPlaceholderBlocksTheAdoption() throws IOException {
+        kafka.append(
+                4,
+                new ConfigRecord()
+                        .setResourceType((byte) 4)
+                        .setResourceName("1")
+                        .setName("listener.name.ssl.ssl.keystore.password")
+                        .setValue("${file:/run/secrets:store}"));
+
+        assertThat(findings()).containsExactly("error stored_setting");
+        assertThat(adopt("--check").toString()).contains("ssl.keystore.password of broker 1", "placeholder");
     }
 
     @Test

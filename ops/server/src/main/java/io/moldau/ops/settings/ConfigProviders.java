@@ -98,6 +98,10 @@ public final class ConfigProviders {
         return paths;
     }
 
+    public static boolean hasPlaceholder(String value) {
+        return PLACEHOLDER.matcher(value).find();
+    }
+
     private String resolve(String key, String text) {
         return PLACEHOLDER.matcher(text).replaceAll(match -> {
             String placeholder = match.group();
