@@ -40,6 +40,7 @@ public final class Main {
     }
 
     private static void start(List<String> words) throws InterruptedException {
+        NameCache.shorten();
         NodeSettings.Loaded loaded;
         try {
             ProcessOutput.checkSettings();
