@@ -604,7 +604,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} cannot fsync the metadata log"
-          description: "It confirms nothing until the disk responds. Check the disk; stop no other controller meanwhile. `/ready` has the details."
+          description: "It confirms nothing until the disk responds and has free space. Check the disk; stop no other controller meanwhile. `/ready` has the details."
           runbook_url: "ops/docs/operations.md#moldaumetadatadiskstalled"
       - alert: MoldauLogDirectoryStalled
         expr: "moldau_hazards{kind=\"log_directory_stalled\"} > 0"
@@ -761,7 +761,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} is a voter of a quorum that a recovery has replaced"
+          summary: "{{ $labels.instance }} is a controller whose metadata another quorum has superseded"
           description: "Stop it, move its metadata directory aside, and add it as a new controller. `/ready` has the details."
           runbook_url: "ops/docs/operations.md#moldaucontrollersuperseded"
       - alert: MoldauUnreadableSetting

@@ -1477,7 +1477,7 @@ tests:
               instance: "a:9644"
             exp_annotations:
               summary: "a:9644 cannot fsync the metadata log"
-              description: "It confirms nothing until the disk responds. Check the disk; stop no other controller meanwhile. `/ready` has the details."
+              description: "It confirms nothing until the disk responds and has free space. Check the disk; stop no other controller meanwhile. `/ready` has the details."
               runbook_url: "ops/docs/operations.md#moldaumetadatadiskstalled"
   - interval: 30s
     name: MoldauNoCompleteReplica
@@ -1819,7 +1819,7 @@ tests:
               kind: "controller_superseded"
               instance: "a:9644"
             exp_annotations:
-              summary: "a:9644 is a voter of a quorum that a recovery has replaced"
+              summary: "a:9644 is a controller whose metadata another quorum has superseded"
               description: "Stop it, move its metadata directory aside, and add it as a new controller. `/ready` has the details."
               runbook_url: "ops/docs/operations.md#moldaucontrollersuperseded"
   - interval: 30s

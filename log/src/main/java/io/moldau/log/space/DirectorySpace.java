@@ -254,7 +254,7 @@ public final class DirectorySpace {
 
     private String metadataFull(State now) {
         return "The disk of the metadata log in '" + path + "' is full (" + mib(now.usableBytes())
-                + " free): this controller exits when its log cannot grow. Free disk space there.";
+                + " free): this controller pauses when its log cannot grow. Free disk space there.";
     }
 
     private String full(State now) {
