@@ -1,6 +1,7 @@
 package io.moldau.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.component.tier.TierNames;
 import io.moldau.broker.lifecycle.PositionFile;
@@ -28,11 +29,13 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
@@ -48,6 +51,9 @@ class RestoredTierTest {
     private static final int CONTROLLER = 9;
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final Duration WAIT = Duration.ofSeconds(60);
+
+    /// Long enough for a client to receive several responses.
+    private static final Duration RETRIES = Duration.ofSeconds(2);
 
     @TempDir
     private Path data;
@@ -71,6 +77,47 @@ class RestoredTierTest {
         writeToTier(ORDERS);
 
         assertThat(keys()).isEqualTo(keysFrom(0));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({"the pointer has records, orders", "the pointer has none, other"})
+    void consumersSkipNothingWhileTheRebuildWaitsForTheStore(String pointer, String firstTopic) throws Exception {
+        writeAroundACopy(firstTopic, 600_000);
+        long lastUploaded = pointer().endOffset() - 1;
+        long lastUploadedMs = recordAt(lastUploaded).timestamp();
+        stop();
+        Path marker = objects("marker").getFirst();
+        Files.move(marker, data.resolve("marker"));
+
+        restoreStopped();
+        send(ORDERS);
+        assertThat(recordAt(written - 1).key()).as("a local record").isEqualTo("" + (written - 1));
+        try (var consumer = consumer()) {
+            consumer.seek(ORDERS, lastUploaded);
+            assertThat(consumer.poll(RETRIES)).isEmpty();
+            assertThatThrownBy(() -> consumer.offsetsForTimes(Map.of(ORDERS, lastUploadedMs), RETRIES))
+                    .isInstanceOf(TimeoutException.class);
+            if (!pointer().hasRecords()) {
+                assertThatThrownBy(() -> consumer.beginningOffsets(List.of(ORDERS), RETRIES))
+                        .isInstanceOf(TimeoutException.class);
+            }
+        }
+
+        Files.move(data.resolve("marker"), marker);
+        assertThat(keys()).isEqualTo(keysFrom(0));
+    }
+
+    @Test
+    void deleteRecordsEndsTheWaitForARebuild() throws Exception {
+        writeAroundACopy("other", 600_000);
+        long uploaded = pointer().endOffset();
+        stop();
+        Files.delete(objects("marker").getFirst());
+
+        restoreStopped();
+        deleteRecordsBefore(uploaded);
+
+        assertThat(pointer().startOffset()).isEqualTo(uploaded);
     }
 
     @Test
@@ -344,15 +391,10 @@ class RestoredTierTest {
 
     /// Fills two segments, and waits until they are only in the tier.
     private void writeToTier(TopicPartition partition) throws Exception {
-        try (var producer = new KafkaProducer<>(
-                        Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers()),
-                        new StringSerializer(),
-                        new StringSerializer());
-                Admin admin = admin()) {
-            for (int i = 0; i < 5; i++) {
-                producer.send(new ProducerRecord<>(partition.topic(), "" + written++, "x".repeat(400_000)))
-                        .get();
-            }
+        for (int i = 0; i < 5; i++) {
+            send(partition);
+        }
+        try (Admin admin = admin()) {
             Await.until(
                     "the local segments are deleted",
                     WAIT,
@@ -364,13 +406,38 @@ class RestoredTierTest {
         }
     }
 
+    /// @return the record's offset
+    private long send(TopicPartition partition) throws Exception {
+        try (var producer = new KafkaProducer<>(
+                Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers()),
+                new StringSerializer(),
+                new StringSerializer())) {
+            return producer.send(new ProducerRecord<>(partition.topic(), "" + written++, "x".repeat(400_000)))
+                    .get()
+                    .offset();
+        }
+    }
+
+    /// Fails on OFFSET_OUT_OF_RANGE.
+    private KafkaConsumer<String, String> consumer() {
+        var consumer = new KafkaConsumer<>(
+                Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers(), "auto.offset.reset", "none"),
+                new StringDeserializer(),
+                new StringDeserializer());
+        consumer.assign(List.of(ORDERS));
+        return consumer;
+    }
+
+    private ConsumerRecord<String, String> recordAt(long offset) {
+        try (var consumer = consumer()) {
+            consumer.seek(ORDERS, offset);
+            return consumer.poll(WAIT).records(ORDERS).getFirst();
+        }
+    }
+
     private List<Integer> keys() {
         var keys = new ArrayList<Integer>();
-        try (var consumer = new KafkaConsumer<>(
-                Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers()),
-                new StringDeserializer(),
-                new StringDeserializer())) {
-            consumer.assign(List.of(ORDERS));
+        try (var consumer = consumer()) {
             consumer.seekToBeginning(List.of(ORDERS));
             Await.until("the last record is read", WAIT, () -> {
                 consumer.poll(Duration.ofMillis(100)).forEach(record -> keys.add(Integer.parseInt(record.key())));

@@ -195,7 +195,7 @@ public final class Partition {
         return role.leaderId();
     }
 
-    /// Of the whole log, with its tier.
+    /// Of the whole log, with its tier. A lower bound while [PartitionTier#isStartUnknown].
     public long logStartOffset() {
         long local = log.view().logStartOffset();
         TierSettings tiered = settings.tier();
@@ -203,7 +203,9 @@ public final class Partition {
             return local;
         }
         TierPointer tier = tiered.pointer(topicPartition().partition());
-        return tier.hasRecords() ? tier.startOffset() : Math.max(local, tier.startOffset());
+        return tier.hasRecords() || PartitionTier.mayBeRestored(tier, leaderEpoch())
+                ? tier.startOffset()
+                : Math.max(local, tier.startOffset());
     }
 
     public PartitionTier tier() {

@@ -20,11 +20,43 @@ import org.slf4j.LoggerFactory;
 public record PartitionTier(Partition partition) {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionTier.class);
 
+    /// A recovery of the quorum and `metadata accept` both raise leader epochs at least this far.
+    private static final int FIRST_SKIPPED_EPOCH = 1 << 13;
+
     /// Offsets without a batch; the end is exclusive.
     record Gap(long start, long end) {}
 
     public TierPointer pointer() {
         return partition.settings().tier().pointer(partition.topicPartition().partition());
+    }
+
+    /// Whether the pointer may be from restored metadata, so that the store has later pieces. A partition that has no
+    /// pointer yet is not rebuilt.
+    @SuppressWarnings("ReferenceEquality") // A committed pointer can equal NONE.
+    static boolean mayBeRestored(TierPointer tier, int leaderEpoch) {
+        return leaderEpoch >= FIRST_SKIPPED_EPOCH && tier != TierPointer.NONE;
+    }
+
+    /// Whether the leader has yet to find out if the store has records below the local log. It then commits either a
+    /// rebuilt tier or the local start.
+    public boolean isStartUnknown() {
+        return !pointer().hasRecords() && lacksOffsets();
+    }
+
+    /// Whether the log has offsets that are neither local nor in the committed tier.
+    private boolean lacksOffsets() {
+        // The local start comes first: what leaves the local log meanwhile is in the pointer that is read afterwards.
+        long localStart = partition.log().view().localLogStartOffset();
+        return Math.max(partition.logStartOffset(), pointer().endOffset()) < localStart;
+    }
+
+    /// A search must not pass over records that a rebuild of the tier may bring back.
+    private void requireAllOffsets() {
+        if (lacksOffsets()) {
+            throw new ApiException(
+                    Errors.KAFKA_STORAGE_ERROR,
+                    "Some offsets of " + partition.topicPartition() + " are neither local nor in the tier yet.");
+        }
     }
 
     private RemoteLog remote() {
@@ -251,6 +283,7 @@ public record PartitionTier(Partition partition) {
     public @Nullable TimestampAndOffset offsetForTimestamp(long timestamp, long upToOffset) {
         // The local log comes first: what leaves it meanwhile is in the tier that is read afterwards.
         TimestampAndOffset local = partition.log().offsetForTimestamp(timestamp, upToOffset);
+        requireAllOffsets();
         TierPointer tier = pointer();
         TimestampAndOffset remote =
                 isNeeded(tier) ? remote().find(partition, tier, timestamp, tier.startOffset()) : null;
@@ -260,6 +293,7 @@ public record PartitionTier(Partition partition) {
     /// The first record with the greatest timestamp. Waits for the disk and the store.
     public @Nullable TimestampAndOffset maxTimestamp() {
         TimestampAndOffset local = partition.log().maxTimestamp();
+        requireAllOffsets();
         TierPointer tier = pointer();
         long greatest = isNeeded(tier) ? remote().maxTimestamp(partition, tier) : -1;
         TimestampAndOffset remote = greatest < 0 || (local != null && local.timestamp() > greatest)

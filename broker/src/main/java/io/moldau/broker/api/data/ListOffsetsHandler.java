@@ -178,6 +178,11 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
             }
             return new TimestampAndOffset(UNKNOWN, end, partition.leaderEpoch());
         }
+        if (timestamp == EARLIEST
+                && request.replicaId() == CONSUMER
+                && partition.tier().isStartUnknown()) {
+            throw new ApiException(Errors.KAFKA_STORAGE_ERROR, "the tier of " + name + " has not been rebuilt yet");
+        }
         if (timestamp == EARLIEST || timestamp == EARLIEST_LOCAL) {
             long start = Math.max(partition.logStartOffset(), timestamp == EARLIEST ? 0 : view.localLogStartOffset());
             return new TimestampAndOffset(UNKNOWN, start, partition.log().epochForOffset(start));

@@ -157,6 +157,11 @@ final class TierLeader {
                 && rebuild(settings, tier, manifest.pieces(), image)) {
             return true;
         }
+        if (settings.enabled() && !tier.hasRecords() && partition.tier().isStartUnknown()) {
+            // Consumers wait for this, so it must not depend on an upload.
+            commit = tiers.commitStart(partition, leaderEpoch, localStart());
+            return false;
+        }
         long nowMs = node.time().milliseconds();
         long now = node.time().nanoseconds();
         if (ownership.mayDelete() && now - nextCleanupNanos >= 0) {

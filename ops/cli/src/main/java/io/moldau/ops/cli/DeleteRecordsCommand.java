@@ -148,7 +148,8 @@ final class DeleteRecordsCommand extends ClusterCommand {
     }
 
     private List<Deletion> plan(Cluster cluster, List<TopicPartition> partitions) {
-        Map<TopicPartition, Long> starts = offsets(cluster, partitions, OffsetSpec.earliest());
+        // A leader that cannot rebuild its tier reports no log start, and this command is the remedy for that.
+        Map<TopicPartition, Long> starts = cluster.offsets(each(partitions, OffsetSpec.earliest()));
         // Before the look-up by time: a record that arrives in between is then never taken for an old one.
         Map<TopicPartition, Long> ends = offsets(cluster, partitions, OffsetSpec.latest());
         String time = limit.time;
@@ -161,7 +162,7 @@ final class DeleteRecordsCommand extends ClusterCommand {
                                 0, Given.timestamp(time, context().time().milliseconds()))));
         List<Deletion> plan = new ArrayList<>();
         for (TopicPartition partition : partitions) {
-            long start = Objects.requireNonNull(starts.get(partition));
+            long start = starts.getOrDefault(partition, 0L);
             long end = Objects.requireNonNull(ends.get(partition));
             Long offset = limit.offset;
             if (offset != null && offset > end) {
@@ -176,10 +177,13 @@ final class DeleteRecordsCommand extends ClusterCommand {
         return plan;
     }
 
+    private static Map<TopicPartition, OffsetSpec> each(List<TopicPartition> partitions, OffsetSpec spec) {
+        return partitions.stream().collect(Collectors.toMap(partition -> partition, _ -> spec));
+    }
+
     private static Map<TopicPartition, Long> offsets(
             Cluster cluster, List<TopicPartition> partitions, OffsetSpec spec) {
-        Map<TopicPartition, Long> found =
-                cluster.offsets(partitions.stream().collect(Collectors.toMap(partition -> partition, _ -> spec)));
+        Map<TopicPartition, Long> found = cluster.offsets(each(partitions, spec));
         for (TopicPartition partition : partitions) {
             if (!found.containsKey(partition)) {
                 throw new ToolException(

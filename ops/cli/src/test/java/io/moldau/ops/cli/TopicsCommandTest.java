@@ -164,6 +164,16 @@ class TopicsCommandTest {
         assertThat(cluster.told).contains("delete records {orders-0=12, orders-1=15}");
     }
 
+    @Test
+    void recordsAreDeletedWhileTheLeaderReportsNoLogStart() {
+        measure(0);
+        cluster.starts.clear();
+
+        assertThat(typed.run("topics delete-records orders -p 0 --before-offset 12 --execute"))
+                .isZero();
+        assertThat(cluster.told).contains("delete records {orders-0=12}");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "orders --all, orders-1 are unknown",
