@@ -164,30 +164,61 @@ class RestoredTierTest {
         awaitStall("orders-0 is offline");
     }
 
-    @Test
-    void anEmptyReplicaContinuesAfterTheLaterPiecesIfItsManifestIsDeleted() throws Exception {
-        awaitDeletion(writeAroundACopy("orders", 1));
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "its manifest was deleted, orders, 1",
+        "its manifest is in the store, orders, 600000",
+        "it has no records, other, 600000"
+    })
+    void anEmptyReplicaContinuesAfterTheLaterPieces(String pointer, String firstTopic, int deleteDelayMs)
+            throws Exception {
+        List<Path> known = writeAroundACopy(firstTopic, deleteDelayMs);
+        if (deleteDelayMs == 1) {
+            awaitDeletion(known);
+        }
         long uploaded = pointer().endOffset();
         stop();
         Files.move(data.resolve("node-1").resolve("orders-0"), data.resolve("lost-replica"));
 
         restoreStopped();
-        Await.until("the tier is rebuilt", WAIT, () -> pointer().endOffset() >= uploaded);
-        written = (int) pointer().endOffset();
+        written = (int) uploaded;
+        assertThat(send(ORDERS)).isEqualTo(uploaded);
         writeToTier(ORDERS);
 
         assertThat(keys()).isEqualTo(keysFrom(0));
+    }
+
+    @Test
+    void anEmptyReplicaContinuesAtTheLogStartOfATierWithoutRecords() throws Exception {
+        writeAroundACopy("orders", 600_000);
+        deleteRecordsBefore(written);
+        cluster.stop(1);
+        Files.move(data.resolve("node-1"), data.resolve("lost-broker"));
+
+        cluster.start();
+
+        int start = written;
+        assertThat(send(ORDERS)).isEqualTo(start);
+        assertThat(keys()).isEqualTo(keysFrom(start));
     }
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({"the pointer has records, orders", "the pointer has none, other"})
     void piecesThatAnEmptyBrokerDoesNotContinueStayUntilTheirOffsetsAreDeleted(String pointer, String firstTopic)
             throws Exception {
-        writeAroundACopy(firstTopic, 600_000);
+        List<Path> known = writeAroundACopy(firstTopic, 600_000);
         List<Path> pieces = piecesOfOrders();
         cluster.set(1, "moldau.tier.delete.delay.ms", "1");
 
         restoreWithAnEmptyBroker();
+        if (firstTopic.equals("orders")) {
+            awaitStall("orders-0 is offline: The store has records up to offset");
+            for (Path manifest : objects(".manifest")) {
+                if (!known.contains(manifest)) {
+                    Files.delete(manifest);
+                }
+            }
+        }
         Await.until("the store is shared", WAIT, () -> cluster.hazards(1).count(Hazard.TIER_STORE_SHARED) == 1);
         for (Path object : objects("")) {
             if (object.getFileName().toString().startsWith("position-")) {

@@ -117,6 +117,9 @@ public final class Partition {
     /// Known once the store has been asked, which only a conflict causes.
     volatile PartitionTier.@Nullable Gap gapAtTierEnd;
 
+    /// The leader epoch for which the store was found to have no later pieces than this empty log.
+    volatile int tierCheckedEpoch = -1;
+
     final AtomicBoolean restartingAtTier = new AtomicBoolean();
 
     /// Owned by the mailbox: the leader epoch for which [MissedDeletion] has run.
@@ -290,7 +293,7 @@ public final class Partition {
             isr.proposeExpansion(state);
         } else {
             boolean deletes = MissedDeletion.isPending(this, registration);
-            if (deletes || (topicSettings.tier().enabled() && tier().mayConflict())) {
+            if (deletes || (topicSettings.tier().enabled() && tier().defersElection(registration.leaderEpoch()))) {
                 follow(registration.leaderEpoch(), PartitionRegistration.NO_LEADER, Errors.NOT_LEADER_OR_FOLLOWER);
                 deferredElection = registration;
                 if (deletes) {

@@ -125,8 +125,21 @@ public record PartitionTier(Partition partition) {
         return conflicts(pointer());
     }
 
+    /// Whether this replica must wait for [#resumeElection] before it leads in that epoch.
+    boolean defersElection(int leaderEpoch) {
+        return mayReuseOffsets(leaderEpoch) || mayConflict();
+    }
+
+    /// Whether the log ends below offsets that the partition has used, or is empty and only the store can show that.
+    public boolean mayReuseOffsets(int leaderEpoch) {
+        TierPointer tier = pointer();
+        long end = partition.logEndOffset();
+        return end < (tier.hasRecords() ? tier.endOffset() : tier.startOffset())
+                || (end == 0 && mayBeRestored(tier, leaderEpoch) && partition.tierCheckedEpoch != leaderEpoch);
+    }
+
     /// As [#conflicts], but true while the log cannot be read. The tier's task retries the election and logs the cause.
-    boolean mayConflict() {
+    private boolean mayConflict() {
         try {
             return conflicts();
         } catch (ApiException _) {
@@ -224,14 +237,16 @@ public record PartitionTier(Partition partition) {
         callback.done(new FollowerOutcome.Failed(Errors.OFFSET_MOVED_TO_TIERED_STORAGE, String.valueOf(reason)));
     }
 
-    /// An elected replica that [#conflicts] leads once it has started again at the tier's end. Call until it does.
-    public void resumeElection() {
-        if (partition.deferredElection instanceof PartitionRegistration elected) {
-            resumeElection(elected, pointer());
-        }
+    public boolean isElectionDeferred() {
+        return partition.deferredElection != null;
     }
 
-    /// The same at the end of a pointer that is not committed, and only for the election of that epoch.
+    /// An elected replica that [#defersElection] leads once it has started again at the tier's end. Call until it does.
+    public void resumeElection() {
+        resumeElection(pointer(), partition.leaderEpoch());
+    }
+
+    /// The same at the end of a pointer that need not be committed, and only for the election of that epoch.
     public void resumeElection(TierPointer tier, int leaderEpoch) {
         if (partition.deferredElection instanceof PartitionRegistration elected
                 && elected.leaderEpoch() == leaderEpoch) {
@@ -243,7 +258,8 @@ public record PartitionTier(Partition partition) {
         if (!partition.restartingAtTier.compareAndSet(false, true)) {
             return;
         }
-        startAtEnd(tier, new FollowerTerm(PartitionRegistration.NO_LEADER, elected.leaderEpoch()), outcome -> {
+        var term = new FollowerTerm(PartitionRegistration.NO_LEADER, elected.leaderEpoch());
+        FollowerCallback resume = outcome -> {
             partition.blockedElection = outcome instanceof FollowerOutcome.Failed ? elected : null;
             if (outcome instanceof FollowerOutcome.Failed failed) {
                 LOG.warn(
@@ -253,7 +269,18 @@ public record PartitionTier(Partition partition) {
             }
             partition.resumeElection();
             partition.restartingAtTier.set(false);
-        });
+        };
+        if (tier.hasRecords()) {
+            startAtEnd(tier, term, resume);
+        } else if (partition.logEndOffset() < tier.startOffset()) {
+            // Records appended below the log start could not be read.
+            var empty = new TierPointer(tier.generation(), tier.startOffset(), tier.startOffset(), -1, 0, "");
+            partition.followerAppends.startAtTier(term, empty, new byte[0], resume);
+        } else {
+            partition.tierCheckedEpoch = elected.leaderEpoch();
+            partition.resumeElection();
+            partition.restartingAtTier.set(false);
+        }
     }
 
     /// Whether this replica is elected, and its last attempt to start at the tier's end has failed.

@@ -2,7 +2,7 @@ package io.moldau.broker.component.tier;
 
 import io.moldau.log.store.StoreException;
 
-/// The steps of one tier leader that have failed in a row. One thread writes, any may read.
+/// The steps of one tier leader or replica that have failed in a row. One thread writes, any may read.
 final class FailedSteps {
     /// A single failed request is usual for an object store.
     private static final int STALLED_AT = 3;

@@ -17,6 +17,7 @@ final class TierLeaders {
 
     private final Hazards hazards;
     private final Map<Partition, TierLeader> leaders = new ConcurrentHashMap<>();
+    private final Map<Partition, FailedSteps> replicaFailures = new ConcurrentHashMap<>();
     private final Set<Partition> claimed = ConcurrentHashMap.newKeySet();
 
     TierLeaders(Hazards hazards) {
@@ -41,13 +42,22 @@ final class TierLeaders {
         leaders.put(partition, leader);
     }
 
+    /// Of the work that a replica does without leading.
+    FailedSteps failuresOf(Partition partition) {
+        return replicaFailures.computeIfAbsent(partition, _ -> new FailedSteps());
+    }
+
     /// Forgets the leaderships that have ended, and reports the partitions that keep failing.
     synchronized void refresh(List<Partition> tiered) {
         leaders.keySet().removeIf(it -> it.isRetired() || !it.isLeader());
+        replicaFailures.keySet().removeIf(it -> it.isRetired() || !it.settings().tier().enabled());
         List<String> stalled = new ArrayList<>();
         for (Partition partition : tiered) {
             TierLeader leader = leaders.get(partition);
-            if (partition.tier().isElectionBlocked()) {
+            FailedSteps replica = failuresOf(partition);
+            if (replica.isStalled() && partition.tier().isElectionDeferred()) {
+                stalled.add(partition.topicPartition() + " is offline: " + replica.lastCause());
+            } else if (partition.tier().isElectionBlocked()) {
                 stalled.add(partition.topicPartition() + " is offline, because its replica must start at the tier's"
                         + " end and cannot read it. Restore the object that the log names, or elect another replica.");
             } else if (leader != null && leader.failedSteps.isStalled()) {

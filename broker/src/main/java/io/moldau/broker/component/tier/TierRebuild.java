@@ -69,31 +69,39 @@ record TierRebuild(ObjectStore objects, String prefix, TierPointer known, List<P
         return start > known.endOffset() ? null : new Found(pieces, known.startOffset(), lastEpoch(later.getLast()));
     }
 
-    /// Where a replica without records can start if the pointer's manifest is deleted: at the end of the later pieces.
-    /// Its leader then finds these. Null if that manifest exists, or if the store has no such pieces.
+    /// Where a replica that lacks the pointer's records starts: at the end of the later pieces. Its leader then finds
+    /// these. Null if the store has none.
     ///
-    /// @throws StoreException as [#find] does, also for a manifest that ends earlier and has other records
+    /// @throws StoreException of kind CORRUPT if the manifests contradict each other or the pointer
     @Nullable
     TierPointer furthest(Predicate<String> eligible) throws StoreException {
         Set<String> names = names();
-        if (names.contains(known.manifest())) {
-            return null;
-        }
+        List<String> manifests = laterManifests(names, eligible);
         var lastPieces = new TreeMap<String, Piece>();
-        for (String name : laterManifests(names, eligible)) {
+        for (String name : manifests) {
             List<Piece> pieces =
                     presentTail(TierManifest.read(objects, prefix + name).pieces(), names);
-            if (!pieces.isEmpty() && pieces.getLast().endOffset() >= known.endOffset()) {
+            if (!pieces.isEmpty()
+                    && pieces.getLast().endOffset() >= Math.max(known.endOffset(), known.startOffset() + 1)) {
                 lastPieces.put(name, pieces.getLast());
             }
         }
         var longest = lastPieces.entrySet().stream()
                 .max(Comparator.comparingLong(it -> it.getValue().endOffset()))
                 .orElse(null);
-        Found found = longest == null ? null : find(longest.getValue().endOffset(), eligible);
-        if (longest == null || found == null) {
+        List<Piece> agreed = longest == null
+                ? List.of()
+                : agreed(manifests, longest.getValue().endOffset(), names);
+        if (longest == null || agreed.isEmpty()) {
             return null;
         }
+        // Unlike a rebuild, this gives up no records, so pieces may be missing before these.
+        List<Piece> pieces = withEarlierPieces(agreed, manifests, names);
+        long start = startOf(pieces);
+        if (known.hasRecords() && start < known.endOffset()) {
+            requireKnownEnd(pieces);
+        }
+        var found = new Found(pieces, Math.max(start, known.startOffset()), lastEpoch(pieces.getLast()));
         // No local log shows which history is this cluster's, so the longer one does not win.
         for (var other : lastPieces.entrySet()) {
             Piece last = other.getValue();
@@ -107,6 +115,25 @@ record TierRebuild(ObjectStore objects, String prefix, TierPointer known, List<P
         }
         return new TierPointer(
                 known.generation(), found.startOffset(), found.endOffset(), found.endEpoch(), 0, longest.getKey());
+    }
+
+    /// Throws if a cluster has committed later pieces that are not `eligible` for [#furthest]. A manifest of the next
+    /// generation may be that of a failed commit, but none of the one after is written before a commit.
+    void requireNoOtherCommit(Predicate<String> eligible) throws StoreException {
+        long end = Math.max(known.startOffset(), known.endOffset());
+        for (String name : laterManifests(
+                names(), it -> TierNames.isManifestAfter(it, known.generation() + 1) && !eligible.test(it))) {
+            List<Piece> pieces = TierManifest.read(objects, prefix + name).pieces();
+            if (!pieces.isEmpty() && pieces.getLast().endOffset() > end) {
+                throw new StoreException(
+                        StoreException.Kind.CORRUPT,
+                        "The store has records up to offset " + (pieces.getLast().endOffset() - 1) + " that the"
+                                + " metadata lacks, in '" + prefix + name + "'. If the controllers were restored, run"
+                                + " 'moldau quorum recover' to continue after them. To use the offsets from " + end
+                                + " again, move each such manifest out of the store, unless another running cluster"
+                                + " has written it.");
+            }
+        }
     }
 
     private Set<String> names() throws StoreException {

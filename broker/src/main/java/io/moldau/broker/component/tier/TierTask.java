@@ -25,6 +25,7 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -207,25 +208,37 @@ final class TierTask implements Task {
         }
     }
 
-    /// Restored metadata can name a manifest that is deleted, and only a leader can replace it. Later pieces count only
-    /// if the metadata has skipped their leader epochs and producer ids, which would otherwise be used again.
     private void resumeElection(Partition partition) throws StoreException {
-        TierPointer tier = partition.tier().pointer();
-        if (partition.tier().isElectionBlocked() && partition.logEndOffset() < tier.endOffset()) {
-            MetadataImage image = node.image();
-            int epoch = partition.leaderEpoch();
-            TierPointer later = new TierRebuild(tiers.objects(), tiers.prefix(partition), tier, List.of())
-                    .furthest(name -> TierNames.predatesRestore(
-                            name,
-                            image.cluster().incarnation(),
-                            image.history().recovery().predecessors(),
-                            epoch));
-            if (later != null) {
-                partition.tier().resumeElection(later, epoch);
-                return;
-            }
+        if (!partition.tier().isElectionDeferred()) {
+            return;
         }
-        partition.tier().resumeElection();
+        int epoch = partition.leaderEpoch();
+        TierPointer tier = partition.tier().pointer();
+        FailedSteps failures = leaders.failuresOf(partition);
+        try {
+            TierPointer end = partition.tier().mayReuseOffsets(epoch) ? endInStore(partition, tier, epoch) : tier;
+            failures.reset();
+            partition.tier().resumeElection(end, epoch);
+        } catch (StoreException e) {
+            failures.add(e);
+            throw e;
+        }
+    }
+
+    /// Restored metadata can lack the last uploads. They count only if the metadata has skipped their leader epochs
+    /// and producer ids, which would otherwise be used again.
+    private TierPointer endInStore(Partition partition, TierPointer tier, int epoch) throws StoreException {
+        MetadataImage image = node.image();
+        Predicate<String> predatesRestore = name -> TierNames.predatesRestore(
+                name, image.cluster().incarnation(), image.history().recovery().predecessors(), epoch);
+        var rebuild = new TierRebuild(tiers.objects(), tiers.prefix(partition), tier, List.of());
+        // A pointer that was committed since the restore has replaced the pieces from before it.
+        boolean mayBeOutdated = tier.manifest().isEmpty() || predatesRestore.test(tier.manifest());
+        if (mayBeOutdated && rebuild.furthest(predatesRestore) instanceof TierPointer later) {
+            return later;
+        }
+        rebuild.requireNoOtherCommit(predatesRestore);
+        return tier;
     }
 
     /// Moves the local log start up to the committed start of the whole log.

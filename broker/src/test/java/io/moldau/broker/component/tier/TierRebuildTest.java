@@ -141,7 +141,7 @@ class TierRebuildTest {
     }
 
     @Test
-    void anEmptyReplicaStartsAfterTheLastPieceOnlyIfThePointersManifestIsDeleted() throws Exception {
+    void anEmptyReplicaStartsAfterTheLastPiece() throws Exception {
         manifest(3, all.subList(0, 3));
         String last = manifest(4, all);
         var rebuild = new TierRebuild(objects, PREFIX, KNOWN, List.of());
@@ -150,7 +150,28 @@ class TierRebuildTest {
         assertThat(rebuild.furthest(_ -> false)).isNull();
 
         new TierManifest(all.subList(0, 2), List.of()).put(objects, PREFIX + KNOWN.manifest());
-        assertThat(rebuild.furthest(_ -> true)).isNull();
+        assertThat(rebuild.furthest(_ -> true)).isEqualTo(new TierPointer(2, 0, 40, 2, 0, last));
+    }
+
+    @Test
+    void anEmptyReplicaStartsAfterTheLastPieceAlthoughAnEarlierOneIsMissing() throws Exception {
+        String last = manifest(4, all);
+        objects.delete(Pieces.keys(PREFIX + all.get(2).name()));
+
+        assertThat(new TierRebuild(objects, PREFIX, KNOWN, List.of()).furthest(_ -> true))
+                .isEqualTo(new TierPointer(2, 30, 40, 2, 0, last));
+    }
+
+    @Test
+    void onlyTheSecondManifestAfterThePointerShowsAnotherCommit() throws Exception {
+        var rebuild = new TierRebuild(objects, PREFIX, KNOWN, List.of());
+        manifest(3, all.subList(0, 3));
+        rebuild.requireNoOtherCommit(_ -> false);
+
+        String second = manifest(4, all);
+        rebuild.requireNoOtherCommit(_ -> true);
+        assertThatThrownBy(() -> rebuild.requireNoOtherCommit(_ -> false))
+                .hasMessageContainingAll(second, "up to offset 39", "from 20 again");
     }
 
     @Test
