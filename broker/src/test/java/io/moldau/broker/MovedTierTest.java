@@ -11,25 +11,29 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.DoubleAdder;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// A new store has the cluster's marker and none of its uploads, as after `moldau store adopt` in place of a copy.
 @RunsIn(Part.CI)
@@ -112,24 +116,129 @@ class MovedTierTest {
     }
 
     @Test
-    void aManifestIsNotWrittenAgainWithoutItsPieces() throws Exception {
-        loseObjectsThatTheLeaderHasRead(".manifest", ".index", ".log");
+    void localSegmentsStayIfAllObjectsAreDeleted() throws Exception {
+        loseObjectsThatTheLeaderHasRead(".index", ".log", ".manifest");
         expireLocalSegments();
 
         Await.until("a hazard", WAIT, () -> stall().isPresent());
         assertThat(offset(OffsetSpec.earliestLocal())).isZero();
     }
 
+    @Test
+    void aDeletedManifestIsWrittenAgainAlthoughNoSegmentExpires() throws Exception {
+        loseObjectsThatTheLeaderHasRead(".manifest");
+
+        Await.until("the manifest is back", WAIT, () -> !objects(".manifest").isEmpty());
+    }
+
+    @Test
+    void aManifestThatNoLeaderHasInMemoryIsDerivedFromThePieces() throws Exception {
+        copyToNewStore("");
+        expireLocalSegments();
+        Await.until("the local segments are deleted", WAIT, () -> offset(OffsetSpec.earliestLocal()) >= 4);
+        cluster.stop(1);
+        for (Path manifest : objects(".manifest")) {
+            Files.delete(manifest);
+        }
+
+        cluster.start();
+
+        try (var consumer = new KafkaConsumer<>(
+                Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers()),
+                new StringDeserializer(),
+                new StringDeserializer())) {
+            consumer.assign(List.of(ORDERS));
+            consumer.seek(ORDERS, 0);
+            var offsets = new ArrayList<Long>();
+            Await.until("all records are read", WAIT, () -> {
+                consumer.poll(Duration.ofMillis(100)).forEach(it -> offsets.add(it.offset()));
+                return offsets.size() >= 5;
+            });
+            assertThat(offsets).containsExactly(0L, 1L, 2L, 3L, 4L);
+        }
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "its records and the manifest are deleted, .log, .manifest",
+        "its records are deleted, .log, none",
+        "its index is deleted, .index, none"
+    })
+    void localSegmentsStayWhileTheFirstPieceIsIncomplete(String fault, String lost, String alsoLost) throws Exception {
+        loseObjectsThatTheLeaderHasRead(alsoLost);
+        Path object = objects(lost).getFirst();
+        Files.move(object, data.resolve("object"));
+        expireLocalSegments();
+
+        awaitStallOrDeletion(object);
+        assertThat(offset(OffsetSpec.earliestLocal())).isZero();
+
+        Files.move(data.resolve("object"), object);
+        Await.until("the local segments are deleted", WAIT, () -> offset(OffsetSpec.earliestLocal()) >= 4);
+        Await.until("no hazard", WAIT, () -> stall().isEmpty());
+    }
+
+    @Test
+    void localSegmentsStayFromATruncatedPieceOn() throws Exception {
+        loseObjectsThatTheLeaderHasRead();
+        Path second = objects(".log").get(1);
+        Files.write(second, new byte[100]);
+        expireLocalSegments();
+
+        awaitStallOrDeletion(second);
+        assertThat(offset(OffsetSpec.earliestLocal())).isEqualTo(2);
+    }
+
+    private void awaitStallOrDeletion(Path object) throws Exception {
+        double before = errors();
+        Await.until(
+                "a hazard names the object after several rounds, or the segments are deleted",
+                WAIT,
+                () -> offset(OffsetSpec.earliestLocal()) >= 4
+                        || (errors() > before + 10
+                                && stall().orElse("").contains(object.getFileName().toString())));
+    }
+
+    @Test
+    void aMissingPieceIsAHazardAlthoughNoSegmentExpires() throws Exception {
+        loseObjectsThatTheLeaderHasRead(".log");
+
+        Await.until("a hazard", WAIT, () -> stall().orElse("").contains(".log"));
+        copyToNewStore("");
+        Await.until("no hazard", WAIT, () -> stall().isEmpty());
+    }
+
+    @Test
+    void aTopicInTheTrashIsAHazardUntilItsObjectsAreCopied() throws Exception {
+        try (Admin admin = admin()) {
+            admin.deleteTopics(List.of("orders")).all().get();
+        }
+        cluster.stop(1);
+        cluster.start();
+
+        Await.until("a hazard", WAIT, () -> stall().orElse("").contains(".manifest"));
+        assertThat(stall().orElseThrow()).containsSubsequence("orders", "trash", "copy all objects under");
+        copyToNewStore(".manifest");
+        Await.until("it names a piece", WAIT, () -> stall().orElse("").contains(".index"));
+        copyToNewStore("");
+        Await.until("no hazard", WAIT, () -> stall().isEmpty());
+    }
+
     private void loseObjectsThatTheLeaderHasRead(String... suffixes) throws Exception {
         Await.until("a hazard", WAIT, () -> stall().isPresent());
         copyToNewStore("");
         Await.until("the leader has read the manifest", WAIT, () -> stall().isEmpty());
-        try (var files = LiveFiles.walk(data.resolve("new"))) {
-            for (Path file : files.toList()) {
-                if (Stream.of(suffixes).anyMatch(file.toString()::endsWith)) {
-                    Files.deleteIfExists(file);
-                }
+        for (String suffix : suffixes) {
+            for (Path object : objects(suffix)) {
+                Files.deleteIfExists(object);
             }
+        }
+    }
+
+    /// In the order of their upload.
+    private List<Path> objects(String suffix) throws Exception {
+        try (var files = LiveFiles.walk(data.resolve("new"))) {
+            return files.filter(it -> it.toString().endsWith(suffix)).sorted().toList();
         }
     }
 

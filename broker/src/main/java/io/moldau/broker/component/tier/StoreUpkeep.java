@@ -26,9 +26,11 @@ final class StoreUpkeep {
     private final NodeContext node;
     private final TierStore tiers;
     private final TierOwnership ownership;
+    private final TrashedTiers trash;
     private final long intervalNanos;
     private @Nullable Uuid proposedStoreId;
     private long checkedNanos;
+    private long trashCheckedNanos;
 
     /// The metadata change that shows this cluster to the one that shares its store.
     private @Nullable CompletableFuture<?> divergence;
@@ -37,8 +39,19 @@ final class StoreUpkeep {
         this.node = node;
         this.tiers = tiers;
         this.ownership = ownership;
+        this.trash = new TrashedTiers(tiers.objects(), node.hazards());
         this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(node.config().get(TieredStorageKeys.TASK_INTERVAL_MS));
         this.checkedNanos = node.time().nanoseconds() - intervalNanos;
+        this.trashCheckedNanos = checkedNanos;
+    }
+
+    /// Whether this broker checks the objects of topics in the trash, and there are some. Ends their hazard otherwise.
+    boolean watchesTrash(MetadataImage image) {
+        boolean watches = TrashedTiers.existIn(image) && isPurger(image);
+        if (!watches) {
+            trash.clearHazard();
+        }
+        return watches;
     }
 
     /// @return false if the cluster has no store yet; this broker then proposes its own
@@ -88,6 +101,10 @@ final class StoreUpkeep {
             for (Uuid topicId : image.tiers().removed()) {
                 more |= purge(storeId, topicId);
             }
+        }
+        if (watchesTrash(image) && node.time().nanoseconds() - trashCheckedNanos >= intervalNanos) {
+            trashCheckedNanos = node.time().nanoseconds();
+            trash.check(image);
         }
         return more;
     }

@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,6 +47,9 @@ final class TierLeader {
     /// Each failure delays the uploads by one task interval.
     private static final int CLEANUP_RETRY_INTERVALS = 10;
 
+    /// With the default settings each sweep comes earlier, and its listing serves as the check.
+    private static final int CHECK_INTERVALS = 30;
+
     private final NodeContext node;
     private final TierStore tiers;
     private final TierOwnership ownership;
@@ -53,9 +57,10 @@ final class TierLeader {
     private final RemovalGate gate;
     private final Partition partition;
     private final OrphanPieces orphanPieces;
+    private final DerivedManifest derivedManifest;
     final int leaderEpoch;
     private final long deleteDelayNanos;
-    private final long cleanupRetryNanos;
+    private final long intervalNanos;
 
     /// A commit that has not shown in the metadata yet. It is sent again until the generation moves, so that a
     /// controller's outage costs no second upload.
@@ -69,6 +74,7 @@ final class TierLeader {
     private final Set<String> deleted = new HashSet<>();
     private long nextSweepNanos;
     private long nextCleanupNanos;
+    private long nextCheckNanos;
     /// Why this step has not rebuilt the tier. Its remedy keeps the records, so it replaces that of a later failure.
     private @Nullable StoreException rebuildFailure;
 
@@ -78,9 +84,8 @@ final class TierLeader {
     /// When a step may follow one that failed. Each attempt at an upload reads the whole segment.
     long nextAttemptNanos;
 
-    /// The name of a manifest that the store was found to lack.
-    @Nullable
-    String missingManifest;
+    /// What the last listing lacked, with the remedy. Any thread may read it.
+    volatile @Nullable String missingObject;
 
     final FailedSteps failedSteps = new FailedSteps();
 
@@ -102,12 +107,14 @@ final class TierLeader {
         this.ownership = ownership;
         this.partition = partition;
         this.orphanPieces = new OrphanPieces(tiers.objects(), partition);
+        this.derivedManifest = new DerivedManifest(tiers.objects());
         this.leaderEpoch = leaderEpoch;
         this.deleteDelayNanos = TimeUnit.MILLISECONDS.toNanos(deleteDelayMs);
         this.nextSweepNanos = node.time().nanoseconds();
         this.nextCleanupNanos = nextSweepNanos;
-        this.cleanupRetryNanos = TimeUnit.MILLISECONDS.toNanos(CLEANUP_RETRY_INTERVALS
-                * Math.min(node.config().get(TieredStorageKeys.TASK_INTERVAL_MS), TimeUnit.DAYS.toMillis(1)));
+        this.nextCheckNanos = nextSweepNanos;
+        this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(
+                Math.min(node.config().get(TieredStorageKeys.TASK_INTERVAL_MS), TimeUnit.DAYS.toMillis(1)));
     }
 
     /// @return whether more work follows soon
@@ -149,10 +156,7 @@ final class TierLeader {
             Set<String> garbage = Set.copyOf(manifest.garbage());
             garbageSinceNanos.keySet().retainAll(garbage);
             deleted.retainAll(garbage);
-        } else if (manifestName.equals(missingManifest) && tier.hasRecords() && settings.enabled()) {
-            restoreManifest(tier);
         }
-        missingManifest = null;
         if (Math.max(tier.startOffset(), tier.endOffset()) < localStart()
                 && rebuild(settings, tier, manifest.pieces(), image)) {
             return true;
@@ -166,9 +170,12 @@ final class TierLeader {
         long now = node.time().nanoseconds();
         if (ownership.mayDelete() && now - nextCleanupNanos >= 0) {
             // Stays set if the store refuses deletions, so that the next steps upload.
-            nextCleanupNanos = now + cleanupRetryNanos;
+            nextCleanupNanos = now + CLEANUP_RETRY_INTERVALS * intervalNanos;
             collect(settings, tier, image);
             nextCleanupNanos = now;
+        }
+        if (now - nextCheckNanos >= 0) {
+            checkObjects(settings, tier, _ -> {});
         }
         if (!settings.enabled()) {
             return settings.deleting() && !manifest.pieces().isEmpty() && proposeEmpty(tier, image);
@@ -178,11 +185,36 @@ final class TierLeader {
         }
     }
 
-    /// This leader's memory may have the only copy. A manifest lets brokers delete their local segments, so it is not
-    /// written if the last piece is gone too.
-    private void restoreManifest(TierPointer tier) throws StoreException {
-        producersAtEnd(tier);
-        manifest.put(tiers.objects(), tiers.prefix(partition) + manifestName);
+    /// The next step lists the store, because a request has found an object missing.
+    void checkObjectsSoon() {
+        nextCheckNanos = node.time().nanoseconds();
+    }
+
+    /// Lists the partition's objects, and writes the manifest again if it is not among them. Uploads continue whatever
+    /// is missing.
+    private void checkObjects(TierSettings settings, TierPointer tier, Consumer<String> listed) throws StoreException {
+        long now = node.time().nanoseconds();
+        nextCheckNanos = now + CHECK_INTERVALS * intervalNanos;
+        var stored = new TierObjects(tiers.objects(), tiers.prefix(partition), tier);
+        String missing = stored.firstMissing(manifest, listed);
+        if (missing == null || !settings.enabled()) {
+            missingObject = null;
+            return;
+        }
+        if (missing.equals(manifestName)) {
+            // If the store refuses the write, the hazard names the manifest.
+            missingObject = stored.describeMissing(missing);
+            restoreManifest(tier, manifest);
+            missingObject = null;
+        } else if (!stored.describeMissing(missing).equals(missingObject)) {
+            missingObject = stored.describeMissing(missing);
+            LOG.warn("Tiered records are unreadable partition={}: {}", partition.topicPartition(), missingObject);
+        }
+        nextCheckNanos = now + intervalNanos;
+    }
+
+    private void restoreManifest(TierPointer tier, TierManifest restored) throws StoreException {
+        restored.put(tiers.objects(), tiers.prefix(partition) + tier.manifest());
         LOG.warn("Restored a manifest that was deleted from the store partition={}", partition.topicPartition());
     }
 
@@ -254,12 +286,12 @@ final class TierLeader {
                 name, image.cluster().incarnation(), image.history().recovery().predecessors(), leaderEpoch);
     }
 
-    private static boolean isLoss(StoreException failure) {
+    static boolean isLoss(StoreException failure) {
         return failure.kind() == StoreException.Kind.NOT_FOUND || failure.kind() == StoreException.Kind.CORRUPT;
     }
 
-    /// Without its manifest or a later one the tier can neither grow nor shrink, until an operator gives up its
-    /// records.
+    /// Without its manifest, a later one or all its pieces, the tier can neither grow nor shrink until an operator gives
+    /// up its records.
     private boolean replaceLostManifest(
             TierSettings settings, TierPointer tier, MetadataImage image, StoreException failure)
             throws StoreException {
@@ -270,17 +302,22 @@ final class TierLeader {
             return true;
         }
         if (tier.hasRecords() && !settings.deleting()) {
+            // The offsets between the pointer and the local log need the later manifests.
+            if (localStart() > tier.endOffset()) {
+                throwRebuildFailure();
+            }
+            String prefix = tiers.prefix(partition);
+            boolean isDeleted = failure.kind() == StoreException.Kind.NOT_FOUND;
+            if (isDeleted && derivedManifest.of(prefix, tier) instanceof TierManifest derived) {
+                restoreManifest(tier, derived);
+                return true;
+            }
             throwRebuildFailure();
-            String move = failure.kind() == StoreException.Kind.NOT_FOUND
-                    ? " If moldau.store.url has changed, copy all objects under "
-                            + TierNames.hex(image.tiers().storeId())
-                            + "/ from the old store, and do not empty it before. Otherwise restore"
-                    : " Restore";
-            throw new StoreException(
-                    failure.kind(),
-                    failure.getMessage() + move + " that object, or give up the offsets below " + tier.endOffset()
-                            + " with DeleteRecords.",
-                    failure);
+            String remedy = isDeleted
+                    ? new TierObjects(tiers.objects(), prefix, tier).remedy()
+                    : " Restore that object, or move it out of the store so that it is derived from the pieces, or give"
+                            + " up the offsets below " + tier.endOffset() + " with DeleteRecords.";
+            throw new StoreException(failure.kind(), failure.getMessage() + remedy, failure);
         }
         manifest = TierManifest.EMPTY;
         manifestName = "";
@@ -469,9 +506,9 @@ final class TierLeader {
                             leaderEpoch,
                             tier.generation());
             var orphans = new ArrayList<String>();
-            tiers.objects().forEach(prefix, entry -> {
-                if (orphan.test(entry.key())) {
-                    orphans.add(entry.key());
+            checkObjects(settings, tier, key -> {
+                if (orphan.test(key)) {
+                    orphans.add(key);
                 }
             });
             keys.addAll(

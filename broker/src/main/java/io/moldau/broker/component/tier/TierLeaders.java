@@ -62,6 +62,10 @@ final class TierLeaders {
                         + " end and cannot read it. Restore the object that the log names, or elect another replica.");
             } else if (leader != null && leader.failedSteps.isStalled()) {
                 stalled.add(partition.topicPartition() + ": " + leader.failedSteps.lastCause());
+            } else if (replica.isStalled()) {
+                stalled.add(partition.topicPartition() + " keeps its local segments: " + replica.lastCause());
+            } else if (leader != null && leader.missingObject instanceof String missing) {
+                stalled.add(partition.topicPartition() + " has unreadable records: " + missing);
             }
         }
         if (stalled.isEmpty()) {
@@ -71,8 +75,8 @@ final class TierLeaders {
         hazards.raise(
                 Hazard.TIER_STALLED,
                 "",
-                "Tiered storage keeps failing for " + stalled.size() + " of this broker's partitions, so they"
-                        + " upload nothing. The broker retries, and its log has the cause for each partition. "
+                "Tiered storage keeps failing for " + stalled.size() + " of this broker's partitions."
+                        + " The broker retries, and its log has the cause for each partition. "
                         + Collections.min(stalled));
     }
 }

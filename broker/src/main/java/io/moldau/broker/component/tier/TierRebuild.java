@@ -260,7 +260,7 @@ record TierRebuild(ObjectStore objects, String prefix, TierPointer known, List<P
                         + " in leader epoch " + known.endEpoch() + ". Move that history's manifests out of the store.");
     }
 
-    private int lastEpoch(Piece piece) throws StoreException {
+    int lastEpoch(Piece piece) throws StoreException {
         String name = prefix + piece.name();
         List<PieceIndex.Chunk> chunks = chunks(piece);
         if (chunks.isEmpty()) {

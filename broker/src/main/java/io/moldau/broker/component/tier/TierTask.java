@@ -17,7 +17,6 @@ import io.moldau.log.store.StoreException;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TierPointer;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -25,6 +24,7 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -148,13 +148,14 @@ final class TierTask implements Task {
                 .filter(TierTask::isTiered)
                 .toList();
         leaders.refresh(tiered);
-        if (tiered.isEmpty() && image.tiers().removed().isEmpty()) {
+        boolean hasUpkeep = !image.tiers().removed().isEmpty() || upkeep.watchesTrash(image);
+        if (tiered.isEmpty() && !hasUpkeep) {
             node.hazards().clear(Hazard.TIER_STORE_UNUSABLE, "");
             node.hazards().clear(Hazard.TIER_STORE_SHARED, "");
             return;
         }
         List<Partition> local = tiered.stream().filter(this::isLocal).toList();
-        if (local.isEmpty() && image.tiers().removed().isEmpty()) {
+        if (local.isEmpty() && !hasUpkeep) {
             return;
         }
         // Before the store is needed: while it is down, DeleteRecords is what frees disk space.
@@ -263,25 +264,27 @@ final class TierTask implements Task {
                 e.getMessage());
     }
 
-    /// The marker does not show that a new store has the uploads, because `moldau store adopt` writes only the marker.
-    /// A failure must not skip the leader's step, which reports the cause as a hazard.
-    private boolean isInStore(Partition partition, TierPointer tier) {
+    /// The offset up to which the store has the pieces from `from` on, at most `to`. A failure must not skip the
+    /// leader's step, which may repair it.
+    private long verifiedEnd(Partition partition, TierPointer tier, long from, long to) {
+        var verified = new AtomicLong(Math.max(from, tier.startOffset()));
+        var stored = new TierObjects(tiers.objects(), tiers.prefix(partition), tier);
         try {
-            if (tier.hasRecords()) {
-                tiers.objects().get(tiers.prefix(partition) + tier.manifest(), 0, ByteBuffer.allocate(1));
+            if (verified.get() < to) {
+                stored.verify(verified.get(), to, verified::set);
             }
-            return true;
         } catch (StoreException e) {
             failed(partition, e);
+            leaders.failuresOf(partition).add(new StoreException(e.kind(), e.getMessage() + stored.remedy(), e));
             if (e.kind() == StoreException.Kind.NOT_FOUND && leaders.get(partition) instanceof TierLeader leader) {
-                leader.missingManifest = tier.manifest();
+                leader.checkObjectsSoon();
             }
-            return false;
         }
+        return Math.min(verified.get(), to);
     }
 
-    /// Moves the local log start over segments that are committed to the tier and beyond local retention. The log's own
-    /// retention then deletes them.
+    /// Moves the local log start over segments that are committed to the tier, in the store and beyond local retention.
+    /// The log's own retention then deletes them.
     ///
     /// @return whether the active segment is beyond local retention
     private boolean releaseLocal(Partition partition, TierSettings settings) throws IOException {
@@ -293,14 +296,18 @@ final class TierTask implements Task {
             }
             var segments = LocalSegments.after(log, log.localLogStartOffset());
             long uploaded = Math.min(tier.endOffset(), log.lastStableOffset());
-            long start = Math.max(
-                    LocalSegments.expiredBelow(settings.local(), segments, uploaded, nowMs), log.localLogStartOffset());
-            if (start > log.localLogStartOffset()) {
-                if (!isInStore(partition, tier)) {
-                    return false;
-                }
+            long from = log.localLogStartOffset();
+            long expired = Math.max(LocalSegments.expiredBelow(settings.local(), segments, uploaded, nowMs), from);
+            long verified = verifiedEnd(partition, tier, from, expired);
+            long start =
+                    verified < expired ? LocalSegments.expiredBelow(settings.local(), segments, verified, nowMs) : expired;
+            if (start > from) {
                 partition.log().advanceLogStartOffset(start);
             }
+            if (start < expired) {
+                return false;
+            }
+            leaders.failuresOf(partition).reset();
             // Only closed segments are deleted.
             if (start >= log.logEndOffset() && log.activeSize() > 0) {
                 partition.rollSegment();

@@ -183,6 +183,44 @@ class TierRebuildTest {
                 .hasMessageContainingAll(shorter, longer);
     }
 
+    @Test
+    void aManifestIsDerivedFromThePiecesBetweenThePointersOffsets() throws Exception {
+        piece(10, 1);
+
+        assertThat(derive(new TierPointer(3, 0, 30, 1, bytesOf(3), "m"))).containsExactly(10L, 20L, 30L);
+        assertThat(derive(new TierPointer(3, 15, 30, 1, bytesOf(3), "m"))).containsExactly(20L, 30L);
+    }
+
+    @Test
+    void noManifestIsDerivedFromPiecesThatDoNotMatchThePointer() throws Exception {
+        assertThat(derive(new TierPointer(3, 0, 30, 2, bytesOf(3), "m"))).as("epoch").isNull();
+        assertThat(derive(new TierPointer(3, 0, 30, 1, bytesOf(2), "m"))).as("size").isNull();
+
+        objects.put(Pieces.recordsKey(PREFIX + all.getFirst().name()), new byte[1]);
+        assertThat(derive(new TierPointer(3, 0, 30, 1, bytesOf(3), "m"))).as("truncated").isNull();
+        assertThat(derive(new TierPointer(3, 10, 30, 1, bytesOf(3), "m"))).containsExactly(20L, 30L);
+    }
+
+    @Test
+    void noManifestIsDerivedFromTwoHistories() throws Exception {
+        Piece other = piece(10, 7);
+
+        assertThatThrownBy(() -> derive(new TierPointer(3, 0, 30, 1, bytesOf(3), "m")))
+                .hasMessageContainingAll(all.get(1).name(), other.name());
+    }
+
+    private long bytesOf(int pieces) {
+        return new TierManifest(all.subList(0, pieces), List.of()).bytes();
+    }
+
+    /// The end offsets of the pieces.
+    private @Nullable List<Long> derive(TierPointer tier) throws StoreException {
+        TierManifest derived = new DerivedManifest(objects).of(PREFIX, tier);
+        return derived == null
+                ? null
+                : derived.pieces().stream().map(Piece::endOffset).toList();
+    }
+
     @ParameterizedTest(name = "{0}")
     @CsvSource({
         "before a restore, 1, 3, 65536, true",

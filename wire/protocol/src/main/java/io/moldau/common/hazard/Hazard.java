@@ -52,7 +52,7 @@ public enum Hazard {
     OVERRIDDEN_SETTING(false),
     /// A cluster with other metadata has used the store of tiered storage, so no object is deleted.
     TIER_STORE_SHARED(false),
-    /// The leader of a tiered partition fails again and again, so it uploads and deletes nothing.
+    /// Work on a tiered partition fails again and again, or the store lacks one of its objects.
     TIER_STALLED(false),
     /// A partition of a coordinator's topic cannot be loaded, so its groups or transactions are not served.
     COORDINATOR_LOAD_FAILED(false),
