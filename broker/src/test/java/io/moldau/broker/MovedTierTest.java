@@ -196,7 +196,8 @@ class MovedTierTest {
                 WAIT,
                 () -> offset(OffsetSpec.earliestLocal()) >= 4
                         || (errors() > before + 10
-                                && stall().orElse("").contains(object.getFileName().toString())));
+                                && stall().orElse("")
+                                        .contains(object.getFileName().toString())));
     }
 
     @Test

@@ -45,13 +45,15 @@ final class DerivedManifest {
                 return null;
             }
             // Readers may have cached the deleted manifest, which has the last of repeated uploads.
-            Link link = Collections.max(candidates, Comparator.comparingLong(it -> it.piece().modifiedMs()));
+            Link link = Collections.max(
+                    candidates, Comparator.comparingLong(it -> it.piece().modifiedMs()));
             for (Link other : candidates) {
                 if (other.baseOffset() != link.baseOffset() || other.checksum() != link.checksum()) {
                     throw new StoreException(
                             StoreException.Kind.CORRUPT,
                             "The manifest '" + prefix + tier.manifest() + "' is missing, and the pieces "
-                                    + link.piece().name() + " and " + other.piece().name() + " end at offset " + end
+                                    + link.piece().name() + " and "
+                                    + other.piece().name() + " end at offset " + end
                                     + " with different records. Restore the manifest, or move the piece of a failed"
                                     + " upload or of another cluster out of the store.");
                 }

@@ -290,8 +290,8 @@ final class TierLeader {
         return failure.kind() == StoreException.Kind.NOT_FOUND || failure.kind() == StoreException.Kind.CORRUPT;
     }
 
-    /// Without its manifest, a later one or all its pieces, the tier can neither grow nor shrink until an operator gives
-    /// up its records.
+    /// Without its manifest, a later one or all its pieces, the tier can neither grow nor shrink until an operator
+    /// gives up its records.
     private boolean replaceLostManifest(
             TierSettings settings, TierPointer tier, MetadataImage image, StoreException failure)
             throws StoreException {

@@ -50,7 +50,9 @@ final class TierLeaders {
     /// Forgets the leaderships that have ended, and reports the partitions that keep failing.
     synchronized void refresh(List<Partition> tiered) {
         leaders.keySet().removeIf(it -> it.isRetired() || !it.isLeader());
-        replicaFailures.keySet().removeIf(it -> it.isRetired() || !it.settings().tier().enabled());
+        replicaFailures
+                .keySet()
+                .removeIf(it -> it.isRetired() || !it.settings().tier().enabled());
         List<String> stalled = new ArrayList<>();
         for (Partition partition : tiered) {
             TierLeader leader = leaders.get(partition);

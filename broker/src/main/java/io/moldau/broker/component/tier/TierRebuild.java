@@ -127,7 +127,8 @@ record TierRebuild(ObjectStore objects, String prefix, TierPointer known, List<P
             if (!pieces.isEmpty() && pieces.getLast().endOffset() > end) {
                 throw new StoreException(
                         StoreException.Kind.CORRUPT,
-                        "The store has records up to offset " + (pieces.getLast().endOffset() - 1) + " that the"
+                        "The store has records up to offset "
+                                + (pieces.getLast().endOffset() - 1) + " that the"
                                 + " metadata lacks, in '" + prefix + name + "'. If the controllers were restored, run"
                                 + " 'moldau quorum recover' to continue after them. To use the offsets from " + end
                                 + " again, move each such manifest out of the store, unless another running cluster"

@@ -299,8 +299,9 @@ final class TierTask implements Task {
             long from = log.localLogStartOffset();
             long expired = Math.max(LocalSegments.expiredBelow(settings.local(), segments, uploaded, nowMs), from);
             long verified = verifiedEnd(partition, tier, from, expired);
-            long start =
-                    verified < expired ? LocalSegments.expiredBelow(settings.local(), segments, verified, nowMs) : expired;
+            long start = verified < expired
+                    ? LocalSegments.expiredBelow(settings.local(), segments, verified, nowMs)
+                    : expired;
             if (start > from) {
                 partition.log().advanceLogStartOffset(start);
             }

@@ -193,11 +193,17 @@ class TierRebuildTest {
 
     @Test
     void noManifestIsDerivedFromPiecesThatDoNotMatchThePointer() throws Exception {
-        assertThat(derive(new TierPointer(3, 0, 30, 2, bytesOf(3), "m"))).as("epoch").isNull();
-        assertThat(derive(new TierPointer(3, 0, 30, 1, bytesOf(2), "m"))).as("size").isNull();
+        assertThat(derive(new TierPointer(3, 0, 30, 2, bytesOf(3), "m")))
+                .as("epoch")
+                .isNull();
+        assertThat(derive(new TierPointer(3, 0, 30, 1, bytesOf(2), "m")))
+                .as("size")
+                .isNull();
 
         objects.put(Pieces.recordsKey(PREFIX + all.getFirst().name()), new byte[1]);
-        assertThat(derive(new TierPointer(3, 0, 30, 1, bytesOf(3), "m"))).as("truncated").isNull();
+        assertThat(derive(new TierPointer(3, 0, 30, 1, bytesOf(3), "m")))
+                .as("truncated")
+                .isNull();
         assertThat(derive(new TierPointer(3, 10, 30, 1, bytesOf(3), "m"))).containsExactly(20L, 30L);
     }
 
