@@ -5,15 +5,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.component.tier.TierNames;
 import io.moldau.broker.lifecycle.PositionFile;
+import io.moldau.common.Uuid;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.log.dir.RunMarks;
 import io.moldau.log.storage.NioLogStorage;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TierPointer;
+import io.moldau.metadata.quorum.ratis.RecoveredDirectory;
+import io.moldau.metadata.quorum.ratis.SurvivingLog;
+import io.moldau.metadata.recovery.RecoveredMetadata;
+import io.moldau.metadata.recovery.RecoverySources;
 import io.moldau.testing.Await;
 import io.moldau.testing.LiveFiles;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
+import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +27,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Properties;
+import java.util.Random;
 import java.util.concurrent.atomic.DoubleAdder;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -59,6 +67,7 @@ class RestoredTierTest {
     private Path data;
 
     private TestCluster cluster;
+    private String address;
     private int written;
 
     @ParameterizedTest(name = "{0}")
@@ -186,6 +195,44 @@ class RestoredTierTest {
         writeToTier(ORDERS);
 
         assertThat(keys()).isEqualTo(keysFrom(0));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({"the pointer has records, orders", "the pointer has none, other"})
+    void anEmptyBrokerContinuesAfterTheLaterPiecesOnceTheQuorumIsRecovered(String pointer, String firstTopic)
+            throws Exception {
+        writeAroundACopy(firstTopic, 600_000);
+        long uploaded = pointer().endOffset();
+        restoreWithAnEmptyBroker();
+        if (firstTopic.equals("orders")) {
+            awaitStall("moldau quorum recover");
+        }
+
+        recoverQuorum();
+
+        written = (int) uploaded;
+        assertThat(send(ORDERS)).isEqualTo(uploaded);
+        assertThat(keys()).isEqualTo(keysFrom(0));
+    }
+
+    private void recoverQuorum() throws Exception {
+        stop();
+        Path folder = data.resolve("node-9");
+        var random = new Random(1);
+        var sources = RecoverySources.of(
+                List.of(SurvivingLog.read(folder.resolve("__cluster_metadata")).orElseThrow()));
+        var identity = new Properties();
+        identity.load(new StringReader(Files.readString(folder.resolve("meta.properties"))));
+        new RecoveredDirectory(folder)
+                .install(
+                        RecoveredMetadata.of(sources, List.of(), System.currentTimeMillis(), random),
+                        CONTROLLER,
+                        Uuid.fromString(identity.getProperty("directory.id")),
+                        random);
+        for (int id : List.of(CONTROLLER, 1)) {
+            cluster.set(id, "controller.quorum.voters", "").set(id, "controller.quorum.bootstrap.servers", address);
+        }
+        cluster.start();
     }
 
     @Test
@@ -384,7 +431,7 @@ class RestoredTierTest {
     }
 
     private TestCluster cluster(int deleteDelayMs) throws Exception {
-        String address = "127.0.0.1:" + TestCluster.freePorts(1).getFirst();
+        address = "127.0.0.1:" + TestCluster.freePorts(1).getFirst();
         var nodes = new TestCluster(data)
                 .add(CONTROLLER, "process.roles", "controller", "listeners", "CONTROLLER://" + address)
                 .add(1, "process.roles", "broker", "listeners", "PLAINTEXT://127.0.0.1:0");
