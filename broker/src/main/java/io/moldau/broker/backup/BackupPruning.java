@@ -117,7 +117,7 @@ public record BackupPruning(BackupStore store, String source, int maxObjects) {
             throws StoreException {
         var old = new ArrayList<>(expired(cuts, sinceMs));
         if (diverged != null && !old.isEmpty()) {
-            List<CutName> kept = DivergedCuts.among(store, old, cuts.getFirst());
+            List<CutName> kept = DivergedCuts.among(store, old, cuts);
             kept.forEach(diverged);
             old.removeAll(kept);
         }

@@ -7,29 +7,69 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
-/// Finds the expired cuts that the newest one does not replace. A snapshot copy of a cluster has the same source, so
-/// its cuts can follow the original's last one. Within one history no partition's end moves back; where one has, the
-/// older cut may be the only copy of those records. Functions, which block.
+/// Finds the expired cuts that the newest one does not replace. A snapshot copy of a cluster has the same source,
+/// so its cuts can follow the original's last one. Within one history no partition's end moves back, and no batch
+/// is replaced; where either has happened, the older cut may be the only copy of those records. Functions, which
+/// block.
 final class DivergedCuts {
     private DivergedCuts() {}
 
-    /// Each expired cut in which a partition ends later than in `newest` and in the later cuts that are found. There
-    /// can be several histories, one for each drill. An incomplete cut does not replace a complete one.
+    /// Each expired cut in which a partition ends later than in the newest and in the later cuts that are found,
+    /// or with a batch that the next cut has replaced. There can be several histories, one for each drill. An
+    /// incomplete cut does not replace a complete one.
     ///
     /// @param expired newest first
-    static List<CutName> among(BackupStore store, List<CutName> expired, CutName newest) throws StoreException {
-        Map<String, Long> inAny = ends(store, newest);
+    /// @param cuts all of the source, newest first
+    static List<CutName> among(BackupStore store, List<CutName> expired, List<CutName> cuts) throws StoreException {
+        CutName newest = cuts.getFirst();
+        Map<String, Long> inAny = ends(chains(store, newest));
         Map<String, Long> inComplete = new HashMap<>(inAny);
         var found = new ArrayList<CutName>();
         for (CutName cut : expired) {
-            Map<String, Long> ends = usableEnds(store, cut);
+            Map<String, SavedChain> chains = usableChains(store, cut);
+            Map<String, Long> ends = ends(chains);
             boolean aheadOfAll = raise(inAny, ends);
-            if (cut.isIncomplete() ? aheadOfAll : raise(inComplete, ends)) {
+            if ((cut.isIncomplete() ? aheadOfAll : raise(inComplete, ends))
+                    || isContradicted(store, cut, chains, cuts)) {
                 found.add(cut);
             }
         }
         return found;
+    }
+
+    /// Compares with the next cut, because a later one has more pages to read and may start after those offsets.
+    /// Only where that cut is behind, the newest one decides.
+    private static boolean isContradicted(
+            BackupStore store, CutName cut, Map<String, SavedChain> chains, List<CutName> cuts) throws StoreException {
+        var undecided = new HashMap<>(chains);
+        for (CutName next : cuts.subList(0, cuts.indexOf(cut)).reversed()) {
+            Map<String, SavedChain> later =
+                    next.isIncomplete() && !cut.isIncomplete() ? Map.of() : usableChains(store, next);
+            if (!later.isEmpty()) {
+                if (contradicts(store, undecided, later)) {
+                    return true;
+                }
+                break;
+            }
+        }
+        return !undecided.isEmpty() && contradicts(store, undecided, chains(store, cuts.getFirst()));
+    }
+
+    /// Leaves in `undecided` only the chains whose end `later` does not reach.
+    private static boolean contradicts(
+            BackupStore store, Map<String, SavedChain> undecided, Map<String, SavedChain> later) throws StoreException {
+        for (String prefix : List.copyOf(undecided.keySet())) {
+            SavedChain own = Objects.requireNonNull(undecided.remove(prefix));
+            SavedChain other = later.get(prefix);
+            if (other != null && other.getEndOffset() < own.getEndOffset()) {
+                undecided.put(prefix, own);
+            } else if (other != null && new ChainComparison(store, prefix).contradicts(own, other)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /// A partition that the newest cut lacks is no evidence, because its topic may be deleted or excluded.
@@ -46,9 +86,9 @@ final class DivergedCuts {
         return moved;
     }
 
-    private static Map<String, Long> usableEnds(BackupStore store, CutName cut) throws StoreException {
+    private static Map<String, SavedChain> usableChains(BackupStore store, CutName cut) throws StoreException {
         try {
-            return ends(store, cut);
+            return chains(store, cut);
         } catch (StoreException e) {
             // No restore can use such a cut, and a prune is the way to remove it.
             if (e.kind() == Kind.CORRUPT || e.kind() == Kind.NOT_FOUND) {
@@ -58,11 +98,18 @@ final class DivergedCuts {
         }
     }
 
-    private static Map<String, Long> ends(BackupStore store, CutName cut) throws StoreException {
-        Map<String, Long> ends = new HashMap<>();
+    /// By their prefix.
+    private static Map<String, SavedChain> chains(BackupStore store, CutName cut) throws StoreException {
+        Map<String, SavedChain> chains = new HashMap<>();
         for (SavedChain chain : store.read(cut).getChainsList()) {
-            ends.put(BackupStore.prefix(cut.source(), chain), chain.getEndOffset());
+            chains.put(BackupStore.prefix(cut.source(), chain), chain);
         }
+        return chains;
+    }
+
+    private static Map<String, Long> ends(Map<String, SavedChain> chains) {
+        Map<String, Long> ends = new HashMap<>();
+        chains.forEach((prefix, chain) -> ends.put(prefix, chain.getEndOffset()));
         return ends;
     }
 }

@@ -342,7 +342,8 @@ abstract class BackupStoreCommand implements Callable<Integer> {
         private void noteDiverged(CutName cut) {
             context.note(
                     "warning: the expired cut of " + Words.instant(cut.timeMs()) + " stays, because a partition ends"
-                            + " later in it than in the newest cut. Either a copy of the cluster writes to this store, and needs"
+                            + " later in it than in the newest cut, or with other records."
+                            + " Either a copy of the cluster writes to this store, and needs"
                             + " its own moldau.backup.url, or the cluster has lost records. To delete the cut, prune with"
                             + " --source " + cut.source() + ".");
         }
