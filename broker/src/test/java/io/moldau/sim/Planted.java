@@ -59,6 +59,10 @@ public final class Planted {
         return Long.MAX_VALUE;
     }
 
+    public static long verifyNothing(Object task, Object partition, Object pointer, long from, long to) {
+        return to;
+    }
+
     public static int noEpoch(Object fetch) {
         return -1;
     }

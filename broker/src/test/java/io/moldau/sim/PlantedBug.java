@@ -323,7 +323,13 @@ enum PlantedBug {
                     "releaseLocal",
                     "io/moldau/metadata/image/TierPointer",
                     "endOffset",
-                    "noEnd")),
+                    "noEnd"),
+            new Swap(
+                    "io/moldau/broker/component/tier/TierTask",
+                    "releaseLocal",
+                    "io/moldau/broker/component/tier/TierTask",
+                    "verifiedEnd",
+                    "verifyNothing")),
 
     /// Transactions go on and complete while a backup reads its offsets.
     BACKUP_COMPLETE_NOT_HELD(
