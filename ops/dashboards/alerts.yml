@@ -761,7 +761,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} is a controller whose metadata another quorum has superseded"
+          summary: "{{ $labels.instance }} is a voter of a quorum that a recovery has replaced"
           description: "Stop it, move its metadata directory aside, and add it as a new controller. `/ready` has the details."
           runbook_url: "ops/docs/operations.md#moldaucontrollersuperseded"
       - alert: MoldauUnreadableSetting

@@ -115,11 +115,6 @@ public record MetadataImage(
         return history.recovery().unfinished();
     }
 
-    /// Whether this metadata is from a recovery that no broker has joined, so that no record depends on it.
-    public boolean isRecoveryUnused() {
-        return isRecoveryUnfinished() && cluster.brokers().isEmpty();
-    }
-
     public BackupState backups() {
         return history.backups();
     }

@@ -2,6 +2,7 @@ package io.moldau.metadata.recovery;
 
 import io.moldau.common.Uuid;
 import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.MetadataRecovery;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -38,8 +39,10 @@ public record RecoverySource(
         return all;
     }
 
-    /// Whether it is the result of a recovery that no broker has joined. The old quorum may have continued since.
+    /// Whether it is the result of a recovery on which no controller has run. It holds nothing that its own
+    /// sources lack.
     boolean isUnusedRecovery() {
-        return image.isRecoveryUnused();
+        MetadataRecovery recovery = image.history().recovery();
+        return !recovery.isNone() && image.offset() == recovery.offset();
     }
 }

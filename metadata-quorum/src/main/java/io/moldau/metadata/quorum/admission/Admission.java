@@ -16,7 +16,6 @@ import io.moldau.metadata.quorum.admission.Standing.Phase;
 import io.moldau.metadata.quorum.transport.RaftTransport;
 import io.moldau.metadata.record.MetadataRecords;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,10 +23,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +54,6 @@ public final class Admission implements AutoCloseable {
 
     private static final int MAX_OPEN_REQUESTS = 64;
     private static final long LEVELS_TIMEOUT_MS = 3000;
-    private static final long PREDECESSOR_CHECK_SECONDS = 60;
 
     /// This controller's member of the quorum.
     public interface Member {
@@ -288,7 +284,7 @@ public final class Admission implements AutoCloseable {
     /// [#attach(Member)] with the applied metadata.
     public void attach(Member started, Supplier<MetadataImage> applied) {
         image = applied;
-        succession.attach(applied);
+        succession.attach(() -> applied.get().history().recovery());
         attach(started);
     }
 
@@ -299,25 +295,6 @@ public final class Admission implements AutoCloseable {
             surveys.request();
             step(memberState());
         });
-    }
-
-    /// Waits until a controller that `quorum recover` has prepared knows whether the old quorum works. No broker
-    /// must reach it before. Follows [#attach(Member, Supplier)].
-    public void awaitPredecessorCheck() throws IOException {
-        if (!image.get().isRecoveryUnused()) {
-            return;
-        }
-        try {
-            succession.checked().get(PREDECESSOR_CHECK_SECONDS, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the start of the recovered controller was interrupted");
-        } catch (ExecutionException | TimeoutException e) {
-            throw new IOException(
-                    "the recovered controller has not elected itself within " + PREDECESSOR_CHECK_SECONDS
-                            + " s. Check the disk of " + settings.directory() + ", and start it again",
-                    e);
-        }
     }
 
     /// The log is about to be opened: stores what must not be forgotten once it has an entry or a vote.
@@ -513,32 +490,17 @@ public final class Admission implements AutoCloseable {
     private void step(@Nullable MemberState state) throws IOException {
         if (state != null) {
             advance(state);
-            succession.observe(state);
-            if (succession.isDue(state, time.nanoseconds(), time.milliseconds())) {
-                contactFormerVoters(state);
+            List<PeerAddress> former =
+                    succession.due(state, settings.address(), time.nanoseconds(), time.milliseconds());
+            if (!former.isEmpty()) {
+                var _ = peers.ask(former, status(state));
             }
         }
-        if (!succession.isWithdrawn(state) && surveys.begin(isWaiting(), state, time.nanoseconds())) {
+        if (surveys.begin(isWaiting(), state, time.nanoseconds())) {
             ask(state);
         }
         secondCluster.poll(time.nanoseconds());
         searchClones(state);
-    }
-
-    private void contactFormerVoters(MemberState state) {
-        var addresses = new LinkedHashSet<>(succession.formerVoters(state, settings.address()));
-        if (!succession.isTentative(state)) {
-            var _ = peers.ask(addresses, status(state));
-            return;
-        }
-        addresses.addAll(settings.listed());
-        // They store nothing about a controller of another cluster.
-        ControllerStatus anonymous = ownStatus
-                .describe(standing.phase(), null)
-                .setClusterId(MetadataRecords.id(Uuid.ZERO))
-                .build();
-        var _ = peers.ask(addresses, anonymous)
-                .thenAccept(survey -> thread.later(0, () -> succession.probed(survey, memberState())));
     }
 
     private @Nullable MemberState memberState() throws IOException {

@@ -316,7 +316,6 @@ public final class RatisQuorum implements MetadataQuorum {
         var _ = admission.founding().thenRun(() -> inMaintenance(this::openLater));
         maintenance.scheduleWithFixedDelay(() -> tick(this::maintain), TICK_MS, TICK_MS, TimeUnit.MILLISECONDS);
         watching.scheduleWithFixedDelay(() -> tick(this::watch), TICK_MS, TICK_MS, TimeUnit.MILLISECONDS);
-        admission.awaitPredecessorCheck();
     }
 
     /// Ratis would go by the stored voters in silence, and those of the new list could elect each other.

@@ -26,8 +26,6 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// `moldau quorum recover` on nodes in this process. [QuorumRecoveryIT] has replicas, load and real processes.
 class QuorumRecoveryTest {
@@ -100,49 +98,6 @@ class QuorumRecoveryTest {
             }
         } finally {
             first.close();
-        }
-    }
-
-    /// The command cannot reach the quorum, as in a rehearsal, but the recovered controller can.
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aRecoveryWithoutBrokersYieldsToAWorkingQuorum(boolean reachableAtStart) throws Exception {
-        Path original = folder.resolve("original");
-        Path rehearsal = Files.createDirectory(folder.resolve("rehearsal"));
-        Path copy = folder.resolve("broker").resolve(MetadataCopyFormat.FILE_NAME);
-        String recover = "quorum recover --data " + rehearsal + " --node-id 2 --confirm --from " + original;
-        try (TestNode _ = controller(1, original);
-                TestNode broker = broker(folder.resolve("broker"))) {
-            succeed("topics create before -b " + broker.bootstrapServers());
-        }
-        succeed(recover + " " + copy);
-
-        try (TestNode first = reachableAtStart ? controller(1, original) : controller(2, rehearsal);
-                TestNode second = reachableAtStart ? controller(2, rehearsal) : controller(1, original)) {
-            TestNode working = reachableAtStart ? first : second;
-            TestNode recovered = reachableAtStart ? second : first;
-            Await.whileTrue(() ->
-                    !raises(recovered, Hazard.CONTROLLER_SUPERSEDED) && !raises(working, Hazard.CONTROLLER_SUPERSEDED));
-            assertThat(working.hazards().all()).isEmpty();
-            assertThat(recovered.hazards().all())
-                    .singleElement()
-                    .satisfies(it -> assertThat(it.text()).contains("no broker has joined", "quorum recover"));
-            try (TestNode broker = broker(folder.resolve("broker"))) {
-                succeed("topics create after -b " + broker.bootstrapServers());
-                assertThat(raises(broker, Hazard.RECOVERY_UNFINISHED)).isFalse();
-            }
-        }
-
-        // Its metadata is outdated now, so it must not serve when the working quorum is down for a moment.
-        try (TestNode recovered = controller(2, rehearsal)) {
-            assertThat(recovered.hazards().all())
-                    .singleElement()
-                    .satisfies(it -> assertThat(it.text()).contains("no broker has joined"));
-        }
-        succeed(recover + " " + copy);
-        try (TestNode _ = controller(2, rehearsal);
-                TestNode broker = broker(folder.resolve("broker"))) {
-            assertThat(succeed("topics list -b " + broker.bootstrapServers())).contains("before", "after");
         }
     }
 
