@@ -106,7 +106,7 @@ record NodeBase(
                 services.storage(),
                 new RealStores(services.storage(), services.random()),
                 services.memory(),
-                JvmHeap.of(time)::isFull,
+                JvmHeap.of(time::nanoseconds)::isFull,
                 new PooledMemory(loops),
                 timer,
                 threads,

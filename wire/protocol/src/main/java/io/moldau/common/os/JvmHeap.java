@@ -1,11 +1,11 @@
 package io.moldau.common.os;
 
-import io.moldau.common.time.Time;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
 import java.util.Set;
 import java.util.function.DoubleSupplier;
+import java.util.function.LongSupplier;
 
 /// Measures whether the heap is nearly full of live objects. The memory budget cannot say so: its estimates are too
 /// high on purpose. Thread-safe.
@@ -23,20 +23,20 @@ public final class JvmHeap {
     private static final Set<String> WITHOUT_FULL_COLLECTION =
             Set.of("-XX:+DisableExplicitGC", "-XX:+ExplicitGCInvokesConcurrent", "-XX:+UseShenandoahGC");
 
-    private final Time time;
+    private final LongSupplier nanoClock;
     private final DoubleSupplier usedFraction;
     private final Runnable fullCollection;
     private long fullUntilNanos;
 
-    JvmHeap(Time time, DoubleSupplier usedFraction, Runnable fullCollection) {
-        this.time = time;
+    JvmHeap(LongSupplier nanoClock, DoubleSupplier usedFraction, Runnable fullCollection) {
+        this.nanoClock = nanoClock;
         this.usedFraction = usedFraction;
         this.fullCollection = fullCollection;
-        this.fullUntilNanos = time.nanoseconds();
+        this.fullUntilNanos = nanoClock.getAsLong();
     }
 
-    public static JvmHeap of(Time time) {
-        return new JvmHeap(time, JvmHeap::oldGenerationUsed, System::gc);
+    public static JvmHeap of(LongSupplier nanoClock) {
+        return new JvmHeap(nanoClock, JvmHeap::oldGenerationUsed, System::gc);
     }
 
     /// Cheap unless the old generation is nearly full. Then it runs a full collection, which the JVM would soon need.
@@ -46,7 +46,7 @@ public final class JvmHeap {
                         .anyMatch(WITHOUT_FULL_COLLECTION::contains)) {
             return false;
         }
-        long startNanos = time.nanoseconds();
+        long startNanos = nanoClock.getAsLong();
         if (startNanos - fullUntilNanos < 0) {
             return true;
         }
@@ -54,7 +54,7 @@ public final class JvmHeap {
         if (usedFraction.getAsDouble() <= FULL) {
             return false;
         }
-        long endNanos = time.nanoseconds();
+        long endNanos = nanoClock.getAsLong();
         fullUntilNanos = endNanos + PAUSES_BETWEEN_COLLECTIONS * (endNanos - startNanos);
         return true;
     }

@@ -3,7 +3,6 @@ package io.moldau.common.os;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.common.time.SystemTime;
 import io.moldau.testing.MockTime;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
@@ -19,7 +18,7 @@ class JvmHeapTest {
     private double used = 0.9;
     private double live = 0.9;
     private int collections;
-    private final JvmHeap heap = new JvmHeap(time, () -> used, () -> {
+    private final JvmHeap heap = new JvmHeap(time::nanoseconds, () -> used, () -> {
         collections++;
         used = live;
         time.advanceMillis(1_000);
@@ -85,7 +84,7 @@ class JvmHeapTest {
             if (args[0].equals("garbage")) {
                 objects.clear();
             }
-            System.out.print("full=" + JvmHeap.of(new SystemTime()).isFull());
+            System.out.print("full=" + JvmHeap.of(System::nanoTime).isFull());
             Reference.reachabilityFence(objects);
         }
     }
