@@ -952,7 +952,7 @@ public final class RatisQuorum implements MetadataQuorum {
         if (!member.closing) {
             pauseIfWriteFailed();
             raiseStamp();
-            if (member.server == null && removal instanceof UnconfirmedRemoval unconfirmed) {
+            if (member.server == null && !member.paused && removal instanceof UnconfirmedRemoval unconfirmed) {
                 reopenIfExpired(unconfirmed);
             }
         }
