@@ -172,6 +172,9 @@ class MovedTierTest {
 
         awaitStallOrDeletion(object);
         assertThat(offset(OffsetSpec.earliestLocal())).isZero();
+        if (alsoLost.equals("none")) {
+            assertThat(stall().orElseThrow()).contains("give up the offsets below 2 ");
+        }
 
         Files.move(data.resolve("object"), object);
         Await.until("the local segments are deleted", WAIT, () -> offset(OffsetSpec.earliestLocal()) >= 4);

@@ -11,6 +11,7 @@ import io.moldau.log.dir.RunMarks;
 import io.moldau.log.storage.NioLogStorage;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TierPointer;
+import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.quorum.ratis.RecoveredDirectory;
 import io.moldau.metadata.quorum.ratis.SurvivingLog;
 import io.moldau.metadata.recovery.RecoveredMetadata;
@@ -31,6 +32,7 @@ import java.util.Properties;
 import java.util.Random;
 import java.util.concurrent.atomic.DoubleAdder;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -213,6 +215,53 @@ class RestoredTierTest {
         written = (int) uploaded;
         assertThat(send(ORDERS)).isEqualTo(uploaded);
         assertThat(keys()).isEqualTo(keysFrom(0));
+    }
+
+    @Test
+    void anEmptyPartitionOfARecoveredClusterFailsOverWithoutTheStore() throws Exception {
+        cluster = cluster(600_000, 1, 2);
+        cluster.start();
+        try (Admin admin = admin()) {
+            admin.createTopics(List.of(new NewTopic("orders", 1, (short) 2)
+                            .configs(tiered("orders").configs())))
+                    .all()
+                    .get();
+        }
+        Await.until(
+                "a pointer",
+                WAIT,
+                () -> !cluster.node(1).metadata().image().tiers().topics().isEmpty());
+        cluster.stop(2);
+        cluster.set(2, "controller.quorum.voters", "").set(2, "controller.quorum.bootstrap.servers", address);
+        recoverQuorum();
+        Await.until(
+                "both replicas are in sync",
+                WAIT,
+                () -> Stream.of(1, 2)
+                        .allMatch(id -> orders(id).leaderEpoch() > 8_000
+                                && orders(id).isr().size() == 2));
+        Files.move(objects("marker").getFirst(), data.resolve("marker"));
+
+        cluster.stop(orders(1).leader());
+
+        assertThat(send(ORDERS)).isZero();
+    }
+
+    private PartitionRegistration orders(int brokerId) {
+        var topic = cluster.node(brokerId).metadata().image().topics().topic("orders");
+        return Objects.requireNonNull(Objects.requireNonNull(topic).partition(0));
+    }
+
+    @Test
+    void anElectionThatWaitsForTheStoreIsAHazard() throws Exception {
+        writeAroundACopy("orders", 600_000);
+        cluster.stop(1);
+        Files.move(data.resolve("node-1"), data.resolve("lost-broker"));
+        Files.move(objects("marker").getFirst(), data.resolve("marker"));
+
+        cluster.start();
+
+        awaitStall("orders-0 is offline");
     }
 
     private void recoverQuorum() throws Exception {
@@ -431,11 +480,16 @@ class RestoredTierTest {
     }
 
     private TestCluster cluster(int deleteDelayMs) throws Exception {
+        return cluster(deleteDelayMs, 1);
+    }
+
+    private TestCluster cluster(int deleteDelayMs, Integer... brokers) throws Exception {
         address = "127.0.0.1:" + TestCluster.freePorts(1).getFirst();
         var nodes = new TestCluster(data)
-                .add(CONTROLLER, "process.roles", "controller", "listeners", "CONTROLLER://" + address)
-                .add(1, "process.roles", "broker", "listeners", "PLAINTEXT://127.0.0.1:0");
-        for (int id : List.of(CONTROLLER, 1)) {
+                .add(CONTROLLER, "process.roles", "controller", "listeners", "CONTROLLER://" + address);
+        Stream.of(brokers)
+                .forEach(id -> nodes.add(id, "process.roles", "broker", "listeners", "PLAINTEXT://127.0.0.1:0"));
+        for (int id : Stream.concat(Stream.of(CONTROLLER), Stream.of(brokers)).toList()) {
             nodes.set(id, "controller.quorum.voters", CONTROLLER + "@" + address)
                     .set(id, "remote.log.storage.system.enable", "true")
                     .set(id, "moldau.store.url", "file:" + Files.createDirectories(data.resolve("store")))

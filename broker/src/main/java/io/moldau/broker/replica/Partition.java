@@ -117,7 +117,7 @@ public final class Partition {
     /// Known once the store has been asked, which only a conflict causes.
     volatile PartitionTier.@Nullable Gap gapAtTierEnd;
 
-    /// The leader epoch for which the store was found to have no later pieces than this empty log.
+    /// The last leader epoch in which this replica or its leader found no later pieces in the store, or -1.
     volatile int tierCheckedEpoch = -1;
 
     final AtomicBoolean restartingAtTier = new AtomicBoolean();
@@ -362,6 +362,7 @@ public final class Partition {
             }
             settings = topicSettings;
             followerAppends.onRegistration(registration);
+            tier().onFollowing(registration);
             if (role instanceof Role.Follower(int epoch, int leader)
                     && epoch == registration.leaderEpoch()
                     && leader == registration.leader()) {

@@ -135,7 +135,20 @@ public record PartitionTier(Partition partition) {
         TierPointer tier = pointer();
         long end = partition.logEndOffset();
         return end < (tier.hasRecords() ? tier.endOffset() : tier.startOffset())
-                || (end == 0 && mayBeRestored(tier, leaderEpoch) && partition.tierCheckedEpoch != leaderEpoch);
+                || (end == 0 && mayBeRestored(tier, leaderEpoch) && !isCheckedFor(leaderEpoch));
+    }
+
+    /// A check holds for ordinary elections, but not once the epochs have skipped again.
+    private boolean isCheckedFor(int leaderEpoch) {
+        int checked = partition.tierCheckedEpoch;
+        return checked >= FIRST_SKIPPED_EPOCH && leaderEpoch - checked < FIRST_SKIPPED_EPOCH / 2;
+    }
+
+    /// Only a leader that has checked the store adds a replica to the ISR, so a failover does not need the store.
+    void onFollowing(PartitionRegistration registration) {
+        if (registration.hasLeader() && registration.isr().contains(partition.services.localId())) {
+            partition.tierCheckedEpoch = registration.leaderEpoch();
+        }
     }
 
     /// As [#conflicts], but true while the log cannot be read. The tier's task retries the election and logs the cause.

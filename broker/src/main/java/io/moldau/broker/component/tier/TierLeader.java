@@ -196,12 +196,12 @@ final class TierLeader {
         long now = node.time().nanoseconds();
         nextCheckNanos = now + CHECK_INTERVALS * intervalNanos;
         var stored = new TierObjects(tiers.objects(), tiers.prefix(partition), tier);
-        String missing = stored.firstMissing(manifest, listed);
+        TierObjects.Needed missing = stored.firstMissing(manifest, listed);
         if (missing == null || !settings.enabled()) {
             missingObject = null;
             return;
         }
-        if (missing.equals(manifestName)) {
+        if (missing.name().equals(manifestName)) {
             // If the store refuses the write, the hazard names the manifest.
             missingObject = stored.describeMissing(missing);
             restoreManifest(tier, manifest);
@@ -314,7 +314,7 @@ final class TierLeader {
             }
             throwRebuildFailure();
             String remedy = isDeleted
-                    ? new TierObjects(tiers.objects(), prefix, tier).remedy()
+                    ? new TierObjects(tiers.objects(), prefix, tier).remedy(tier.endOffset())
                     : " Restore that object, or move it out of the store so that it is derived from the pieces, or give"
                             + " up the offsets below " + tier.endOffset() + " with DeleteRecords.";
             throw new StoreException(failure.kind(), failure.getMessage() + remedy, failure);

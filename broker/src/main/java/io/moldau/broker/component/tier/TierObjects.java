@@ -20,56 +20,66 @@ import org.jspecify.annotations.Nullable;
 record TierObjects(ObjectStore objects, String prefix, TierPointer tier) {
     private static final long ANY_SIZE = -1;
 
+    /// @param endOffset of the records that depend on the object
+    record Needed(String name, long size, long endOffset) {}
+
     /// Reads the manifest, and the index and last byte of each piece with records from `from` to `to`.
     ///
     /// @param verified receives the end of each piece that the store has, in order
     void verify(long from, long to, LongConsumer verified) throws StoreException {
-        TierManifest manifest = TierManifest.of(objects, prefix, tier);
-        for (Piece piece : piecesFrom(manifest, from)) {
-            Pieces.index(objects, prefix + piece.name());
-            if (piece.sizeInBytes() > 0) {
-                objects.get(Pieces.recordsKey(prefix + piece.name()), piece.sizeInBytes() - 1, ByteBuffer.allocate(1));
+        long end = tier.endOffset();
+        try {
+            for (Piece piece : piecesFrom(TierManifest.of(objects, prefix, tier), from)) {
+                end = piece.endOffset();
+                Pieces.index(objects, prefix + piece.name());
+                if (piece.sizeInBytes() > 0) {
+                    String key = Pieces.recordsKey(prefix + piece.name());
+                    objects.get(key, piece.sizeInBytes() - 1, ByteBuffer.allocate(1));
+                }
+                verified.accept(end);
+                if (end >= to) {
+                    return;
+                }
             }
-            verified.accept(piece.endOffset());
-            if (piece.endOffset() >= to) {
-                return;
-            }
+        } catch (StoreException e) {
+            throw TierLeader.isLoss(e) ? new StoreException(e.kind(), e.getMessage() + remedy(end), e) : e;
         }
     }
 
     /// Lists the partition's objects.
     ///
     /// @param listed receives each key
-    /// @return the name of the first object that is missing or has a wrong size, the manifest before the pieces
+    /// @return the first object that is missing or has a wrong size, the manifest before the pieces
     @Nullable
-    String firstMissing(TierManifest manifest, Consumer<String> listed) throws StoreException {
-        SequencedMap<String, Long> sizes = new LinkedHashMap<>();
+    Needed firstMissing(TierManifest manifest, Consumer<String> listed) throws StoreException {
+        SequencedMap<String, Needed> missing = new LinkedHashMap<>();
+        Consumer<Needed> expect = it -> missing.put(it.name(), it);
         if (tier.hasRecords()) {
-            sizes.put(tier.manifest(), ANY_SIZE);
+            expect.accept(new Needed(tier.manifest(), ANY_SIZE, tier.endOffset()));
             for (Piece piece : piecesFrom(manifest, tier.startOffset())) {
-                sizes.put(Pieces.indexKey(piece.name()), ANY_SIZE);
-                sizes.put(Pieces.recordsKey(piece.name()), (long) piece.sizeInBytes());
+                expect.accept(new Needed(Pieces.indexKey(piece.name()), ANY_SIZE, piece.endOffset()));
+                expect.accept(new Needed(Pieces.recordsKey(piece.name()), piece.sizeInBytes(), piece.endOffset()));
             }
         }
         objects.forEach(prefix, entry -> {
-            String name = entry.key().substring(prefix.length());
-            if (!sizes.remove(name, ANY_SIZE)) {
-                sizes.remove(name, entry.size());
-            }
+            missing.computeIfPresent(
+                    entry.key().substring(prefix.length()),
+                    (_, it) -> it.size() == ANY_SIZE || it.size() == entry.size() ? null : it);
             listed.accept(entry.key());
         });
-        return sizes.isEmpty() ? null : sizes.firstEntry().getKey();
+        return missing.isEmpty() ? null : missing.firstEntry().getValue();
     }
 
     /// The cause and the remedy for a result of [#firstMissing].
-    String describeMissing(String name) {
-        return "Object '" + prefix + name + "' is missing or incomplete in " + objects.location() + "." + remedy();
+    String describeMissing(Needed object) {
+        return "Object '" + prefix + object.name() + "' is missing or incomplete in " + objects.location() + "."
+                + remedy(object.endOffset());
     }
 
-    String remedy() {
+    String remedy(long endOffset) {
         return " If moldau.store.url has changed, copy all objects under " + prefix.substring(0, prefix.indexOf('/'))
                 + "/ from the old store, and do not empty it before. Otherwise restore that object, or give up the"
-                + " offsets below " + tier.endOffset() + " with DeleteRecords.";
+                + " offsets below " + endOffset + " with DeleteRecords.";
     }
 
     private static List<Piece> piecesFrom(TierManifest manifest, long offset) {

@@ -160,8 +160,16 @@ final class TierTask implements Task {
         }
         // Before the store is needed: while it is down, DeleteRecords is what frees disk space.
         local.forEach(this::releaseDeleted);
-        if (!upkeep.checkMarker()) {
-            return;
+        try {
+            if (!upkeep.checkMarker()) {
+                return;
+            }
+        } catch (StoreException e) {
+            // These partitions are offline, which the hazard of the store does not say.
+            local.stream()
+                    .filter(it -> it.tier().isElectionDeferred())
+                    .forEach(it -> leaders.failuresOf(it).add(e));
+            throw e;
         }
         var ordered = new ArrayList<>(local);
         Collections.rotate(ordered, -1 - ordered.indexOf(lastUploader));
@@ -275,7 +283,7 @@ final class TierTask implements Task {
             }
         } catch (StoreException e) {
             failed(partition, e);
-            leaders.failuresOf(partition).add(new StoreException(e.kind(), e.getMessage() + stored.remedy(), e));
+            leaders.failuresOf(partition).add(e);
             if (e.kind() == StoreException.Kind.NOT_FOUND && leaders.get(partition) instanceof TierLeader leader) {
                 leader.checkObjectsSoon();
             }

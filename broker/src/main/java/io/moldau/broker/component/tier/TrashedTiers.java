@@ -76,7 +76,9 @@ final class TrashedTiers {
 
     private @Nullable String firstMissing(String prefix, TierPointer tier) throws StoreException {
         try {
-            return new TierObjects(objects, prefix, tier).firstMissing(TierManifest.of(objects, prefix, tier), _ -> {});
+            var missing = new TierObjects(objects, prefix, tier)
+                    .firstMissing(TierManifest.of(objects, prefix, tier), _ -> {});
+            return missing == null ? null : missing.name();
         } catch (StoreException e) {
             if (!TierLeader.isLoss(e)) {
                 throw e;
