@@ -120,6 +120,9 @@ public final class Partition {
     /// The last leader epoch in which this replica or its leader found no later pieces in the store, or -1.
     volatile int tierCheckedEpoch = -1;
 
+    /// Owned by the mailbox: the last leader epoch in which this replica followed outside the ISR.
+    int outOfSyncEpoch = -1;
+
     final AtomicBoolean restartingAtTier = new AtomicBoolean();
 
     /// Owned by the mailbox: the leader epoch for which [MissedDeletion] has run.

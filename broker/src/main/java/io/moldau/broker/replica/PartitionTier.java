@@ -145,8 +145,11 @@ public record PartitionTier(Partition partition) {
     }
 
     /// Only a leader that has checked the store adds a replica to the ISR, so a failover does not need the store.
+    /// Being in the ISR shows less, since `metadata accept` keeps it.
     void onFollowing(PartitionRegistration registration) {
-        if (registration.hasLeader() && registration.isr().contains(partition.services.localId())) {
+        if (!registration.isr().contains(partition.services.localId())) {
+            partition.outOfSyncEpoch = registration.leaderEpoch();
+        } else if (partition.outOfSyncEpoch == registration.leaderEpoch()) {
             partition.tierCheckedEpoch = registration.leaderEpoch();
         }
     }
