@@ -165,6 +165,11 @@ class LostDisksTest {
     /// The manual's step for a restored directory. Without it, the two would elect a log that lacks the entry.
     @Test
     void aRestoredVoterThatIsMarkedAsRecoveringDoesNotHelpAStaleOneWin() throws Exception {
+        // A voter that joined after the first election has the mark until a leader has brought it up to date.
+        quorum.await(
+                "no voter to be recovering",
+                () -> IDS.stream()
+                        .noneMatch(id -> Files.exists(quorum.directory(id).resolve("recovering.mark"))));
         quorum.stop(List.of(2, 3));
         quorum.backUp(2);
         quorum.start(List.of(2));
