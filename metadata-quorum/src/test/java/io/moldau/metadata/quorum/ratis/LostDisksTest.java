@@ -165,18 +165,17 @@ class LostDisksTest {
     /// The manual's step for a restored directory. Without it, the two would elect a log that lacks the entry.
     @Test
     void aRestoredVoterThatIsMarkedAsRecoveringDoesNotHelpAStaleOneWin() throws Exception {
-        // A voter that joined after the first election has the mark until a leader has brought it up to date.
-        quorum.await(
-                "no voter to be recovering",
-                () -> IDS.stream()
-                        .noneMatch(id -> Files.exists(quorum.directory(id).resolve("recovering.mark"))));
+        // A founder is ready a moment before it removes its own marks.
+        Path founderMark = quorum.directory(2).resolve("founder.mark");
+        Path recoveringMark = quorum.directory(2).resolve("recovering.mark");
+        quorum.await("the end of the founding", () -> !Files.exists(recoveringMark) && !Files.exists(founderMark));
         quorum.stop(List.of(2, 3));
         quorum.backUp(2);
         quorum.start(List.of(2));
         quorum.write("young");
         quorum.stop(IDS);
         quorum.restore(2);
-        Files.createFile(quorum.directory(2).resolve("recovering.mark"));
+        Files.createFile(recoveringMark);
 
         quorum.start(List.of(2, 3));
         awaitHazard(2, Hazard.VOTER_RECOVERING);
