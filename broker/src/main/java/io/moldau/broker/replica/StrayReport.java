@@ -32,8 +32,8 @@ public final class StrayReport {
 
     private static String text(Path directory, List<String> names) {
         return "Logs that the metadata does not assign to this broker, that were in two of its directories, or that are"
-                + " corrupt and were not copied again in full, and records that followed a corrupt batch after a"
-                + " power loss, are kept in " + directory + ": "
+                + " corrupt and were not copied again in full, and records that a recovery truncated at a corrupt"
+                + " batch, are kept in " + directory + ": "
                 + String.join(", ", names.subList(0, Math.min(MAX_NAMED, names.size())))
                 + (names.size() > MAX_NAMED ? " and " + (names.size() - MAX_NAMED) + " more" : "")
                 + ". They may hold the only copy of acknowledged records, and Moldau never deletes them. Inspect them"

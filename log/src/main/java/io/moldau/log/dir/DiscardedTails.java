@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Keeps the truncated ends of one directory's logs, which probably had no committed record, in folders that expire.
-/// Best effort, since a log must open and follow its leader on a full disk too. The exception is intact
-/// records of a flushed topic, which were promised to survive a power loss: they become a stray log. Thread-safe.
+/// Best effort, since a log must open and follow its leader on a full disk too. Records that were probably fsynced
+/// become a stray log instead, and for a flushed topic, which promises them, that must succeed. Thread-safe.
 final class DiscardedTails {
 
     private static final Logger LOG = LoggerFactory.getLogger(DiscardedTails.class);
@@ -78,9 +78,9 @@ final class DiscardedTails {
     /// For a recovery.
     ///
     /// @throws OutOfDescriptorsException so that the recovery is repeated
-    /// @throws IOException if intact records of a flushed topic cannot be kept, so the log must not be truncated
+    /// @throws IOException if fsynced records of a flushed topic cannot be kept, so the log must not be truncated
     void keep(TopicIdPartition partition, DiscardedTail tail, long nowMs) throws IOException {
-        boolean permanent = flushed.test(partition.topicId()) && tail.hasIntactBatch();
+        boolean permanent = tail.isCorrupt() || (flushed.test(partition.topicId()) && tail.hasIntactBatch());
         if (tail.bytesToCopy() <= SMALL_COPY_BYTES) {
             // Concurrently, because a broker that returns after a kill can have a small tail to fsync in every log.
             try (var claim = new SpaceClaim(space)) {
@@ -99,12 +99,14 @@ final class DiscardedTails {
 
     private void keep(TopicIdPartition partition, DiscardedTail tail, boolean permanent, SpaceClaim claim, long nowMs)
             throws IOException {
-        if (permanent) {
+        if (permanent && flushed.test(partition.topicId())) {
             keepAsStray(partition, tail, claim, nowMs);
             return;
         }
         try {
-            if (tail.mayHaveRecords()) {
+            if (permanent && tail.bytesToCopy() <= space.spareBytes()) {
+                keepAsStray(partition, tail, claim, nowMs);
+            } else if (tail.mayHaveRecords()) {
                 writeFolder(partition, tail.offset(), nowMs, folder -> move(tail, folder, claim));
             }
         } catch (OutOfDescriptorsException e) {
@@ -147,8 +149,7 @@ final class DiscardedTails {
             folder = moveToStray(id, tail, nowMs);
         }
         LOG.error(
-                "Intact records of a flushed topic follow a corrupt batch, and are set aside partition={} offset={}"
-                        + " folder={}",
+                "A log is truncated at a corrupt batch, and the rest is set aside partition={} offset={} folder={}",
                 id.topicPartition(),
                 tail.offset(),
                 folder);

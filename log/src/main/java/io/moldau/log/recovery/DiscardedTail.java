@@ -1,5 +1,6 @@
 package io.moldau.log.recovery;
 
+import io.moldau.log.segment.CorruptBatch;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.storage.DiskException;
 import io.moldau.wire.record.RecordBatch;
@@ -32,6 +33,16 @@ public record DiscardedTail(LogSegment segment, int position, long offset, List<
             return true;
         }
         return bytesToCopy() >= RecordBatch.HEADER_SIZE && !isZeros();
+    }
+
+    /// Whether the first batch was written whole and became corrupt later. False in doubt.
+    public boolean isCorrupt() throws IOException {
+        try {
+            return CorruptBatch.cannotBeTorn(segment.file(), position, segment.sizeInBytes());
+        } catch (DiskException e) {
+            e.throwUnlessReadError();
+            return false;
+        }
     }
 
     /// Whether a batch with a valid checksum follows the torn one, which an unfinished append rarely leaves. True in

@@ -65,6 +65,22 @@ public final class CorruptBatch {
                 : (long) corrupt.flipped * Byte.SIZE + Integer.numberOfTrailingZeros(corrupt.flippedBits) % Byte.SIZE;
     }
 
+    /// Whether the batch has wrong bytes that neither a lost sector nor an unfinished append explains.
+    public static boolean cannotBeTorn(LogFile file, int position, int end) throws IOException {
+        var corrupt = new CorruptBatch(file, position, end);
+        if (file.read(corrupt.prefix, position) < RecordBatch.HEADER_SIZE) {
+            return false;
+        }
+        byte magic = corrupt.prefix.get(RecordBatch.MAGIC_OFFSET);
+        if (magic != RecordBatch.MAGIC_V2) {
+            return magic != 0;
+        }
+        int length = corrupt.prefix.getInt(RecordBatch.LENGTH_OFFSET);
+        return corrupt.isWithinFile(length)
+                && !TornWrite.mayExplain(file, position, RecordBatch.LOG_OVERHEAD + length)
+                && corrupt.syndrome(length) != 0;
+    }
+
     private void found(int index, int wrongBits) {
         flipped = Integer.bitCount(wrongBits) == 1 ? index : -1;
         flippedBits = wrongBits;

@@ -22,13 +22,24 @@ final class TornWrite {
     /// @param wrongByte its index in the batch
     static boolean mayExplain(LogFile file, int position, int size, int wrongByte) throws IOException {
         Zeros zeros = zeros(file, position, size);
-        int inLastSector = (position + size - 1) % SECTOR_BYTES + 1;
-        boolean mayLackItsEnd = zeros.last() >= inLastSector || zeros.last() > USUAL_FINAL_ZEROS;
         return zeros.longest() >= SECTOR_BYTES
                 || wrongByte < zeros.initial()
                 || wrongByte >= size - zeros.last()
                 // A lost sector would have taken the next header too.
-                || (mayLackItsEnd && !hasHeaderAt(file, (long) position + size));
+                || (mayLackItsEnd(zeros, position, size) && !hasHeaderAt(file, (long) position + size));
+    }
+
+    /// For a batch in which it is unknown which bytes are wrong.
+    static boolean mayExplain(LogFile file, int position, int size) throws IOException {
+        Zeros zeros = zeros(file, position, size);
+        return zeros.longest() >= SECTOR_BYTES
+                || zeros.initial() >= SECTOR_BYTES - position % SECTOR_BYTES
+                || mayLackItsEnd(zeros, position, size);
+    }
+
+    private static boolean mayLackItsEnd(Zeros zeros, int position, int size) {
+        int inLastSector = (position + size - 1) % SECTOR_BYTES + 1;
+        return zeros.last() >= inLastSector || zeros.last() > USUAL_FINAL_ZEROS;
     }
 
     static boolean hasZeroSector(LogFile file, int position, int size) throws IOException {

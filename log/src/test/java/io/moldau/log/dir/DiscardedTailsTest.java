@@ -11,10 +11,12 @@ import io.moldau.log.PartitionLog;
 import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.scrub.SoundRecords;
+import io.moldau.log.segment.CorruptBatch;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.space.DirectorySpace;
 import io.moldau.log.space.MarkSettings;
 import io.moldau.log.space.SpaceLevel;
+import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.MockTime;
 import io.moldau.testing.StagesFaults;
@@ -46,6 +48,7 @@ class DiscardedTailsTest {
 
     private final MockTime time = new MockTime();
     private final SimulatedStorage storage = new SimulatedStorage(time, new Random(3));
+    private final byte[] value = new byte[2000];
     private int batchBytes;
     private int reportedCopies;
     private boolean flushed;
@@ -167,6 +170,57 @@ class DiscardedTailsTest {
         dirs.runMaintenance(time.milliseconds());
 
         assertThat(strayBytes(dirs)).isEqualTo((long) (batches - corrupt) * batchBytes);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 0", "true, 1000", "false, 0", "false, 1000"})
+    void aLastBatchThatCannotBeTornBecomesAStrayLog(boolean isFlushed, int corruptFrom) throws IOException {
+        flushed = isFlushed;
+        Arrays.fill(value, (byte) 'v');
+        writeAndLosePower(3);
+        fill(2 * batchBytes + corruptFrom, 40, 7);
+
+        LogDirs dirs = open();
+
+        assertThat(dirs.getOrCreate(PARTITION, CONFIG).logEndOffset()).isEqualTo(2);
+        assertThat(strayBytes(dirs)).isEqualTo(batchBytes);
+    }
+
+    @Test
+    void aLastBatchThatLacksAnySectorIsNoStrayLog() throws IOException {
+        flushed = true;
+        Arrays.fill(value, (byte) 'v');
+        writeAndLosePower(3);
+        byte[] whole = storage.readAll(FIRST);
+        for (int sector = 2 * batchBytes / 512; sector * 512 < whole.length; sector++) {
+            storage.overwrite(FIRST, whole);
+            int from = Math.max(2 * batchBytes, sector * 512);
+            fill(from, Math.min(whole.length, (sector + 1) * 512) - from, 0);
+
+            try (var file = storage.open(FIRST, LogStorage.Access.READ)) {
+                assertThat(CorruptBatch.cannotBeTorn(file, 2 * batchBytes, whole.length))
+                        .as("sector %d", sector)
+                        .isFalse();
+            }
+        }
+    }
+
+    @Test
+    void aReplicatedTopicOpensWithoutSpaceForItsCorruptTail() throws IOException {
+        Arrays.fill(value, (byte) 'v');
+        writeAndLosePower(5);
+        fill(batchBytes + 1000, 40, 7);
+        storage.replace(Path.of("/other"), new byte[885_000], true);
+        storage.capacity(1_000_000);
+
+        assertThat(open().getOrCreate(PARTITION, CONFIG).logEndOffset()).isEqualTo(1);
+        assertThat(kept()).flatMap(storage::list).contains(String.valueOf(SECOND.getFileName()));
+    }
+
+    private void fill(int position, int length, int with) throws IOException {
+        byte[] bytes = storage.readAll(FIRST);
+        Arrays.fill(bytes, position, position + length, (byte) with);
+        storage.overwrite(FIRST, bytes);
     }
 
     @Test
@@ -347,9 +401,8 @@ class DiscardedTailsTest {
         }
         PartitionLog log = dirs.getOrCreate(PARTITION, CONFIG);
         for (int i = 0; i < batches; i++) {
-            var batch = new BatchBuilder()
-                    .append(time.milliseconds(), null, new byte[2000])
-                    .build();
+            var batch =
+                    new BatchBuilder().append(time.milliseconds(), null, value).build();
             log.appendAsLeader(batch, 1, AppendOrigin.CLIENT, time.milliseconds());
         }
         log.flushRecords();
