@@ -52,6 +52,7 @@ class AbsentReplicaElectionTest {
             assertThat(partition(cluster, "kept").elr()).hasSize(minIsr - 1);
             send(cluster, minIsr == 1 ? "all" : "1");
             cluster.stop(2);
+            Await.until("the resignation", () -> !partition(cluster, "kept").hasLeader());
             Path directory = data.resolve("node-2");
             Files.delete(directory.resolve(".kafka_cleanshutdown"));
             Files.delete(directory.resolve("moldau-run-witness"));
@@ -64,8 +65,9 @@ class AbsentReplicaElectionTest {
 
             cluster.begin(2);
 
-            Await.until("the election", () -> partition(cluster, "kept").uncleanEpoch() > 0);
-            assertThat(partition(cluster, "kept").leader()).isEqualTo(2);
+            Await.until("the election", () -> partition(cluster, "kept").leader() == 2);
+            assertThat(partition(cluster, "kept").elr()).isEqualTo(minIsr == 1 ? List.of() : List.of(3));
+            assertThat(partition(cluster, "kept").uncleanEpoch() > 0).isEqualTo(minIsr == 1);
             if (minIsr == 1) {
                 Await.until("the hazard", () -> cluster.hazards(2).count(Hazard.NO_COMPLETE_REPLICA) > 0);
             }

@@ -1,5 +1,6 @@
 package io.moldau.metadata.controller;
 
+import io.moldau.common.MoldauVersion;
 import io.moldau.common.Uuid;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.MetadataImage;
@@ -111,7 +112,9 @@ public final class ReplicaReports {
             expected.removeIf(
                     id -> !partition.isr().contains(id) && !partition.elr().contains(id));
         }
-        return new ReportedLogs(positions, expected, olderRelease, flushed);
+        // Reports end the wait, and below this level a broker may never send any.
+        boolean allReport = image.features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_10);
+        return new ReportedLogs(positions, expected, olderRelease, flushed, flushed && allReport && !waitedEnough);
     }
 
     public void clear() {

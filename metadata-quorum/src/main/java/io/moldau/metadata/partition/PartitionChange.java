@@ -162,10 +162,6 @@ public final class PartitionChange {
                     .toList();
         }
         elr = eligibleLeaders();
-        if (isr.isEmpty() && reported.replaces(elr, replicas, absent, this::mayLead)) {
-            // The election follows the new reports. If those prove less, it still waits for these replicas.
-            elr = List.of();
-        }
         LeaderElector.Choice choice = choose();
         if (choice.unclean()) {
             // Nobody else may be counted on to have what this one has.
@@ -203,7 +199,7 @@ public final class PartitionChange {
                 ? LeaderElector.Mode.ONLINE
                 : mode;
         // An unclean election does not wait for a report.
-        boolean waits = awaitsRunningReplicas();
+        boolean waits = awaitsRunningReplicas() || awaitsComparison();
         IntPredicate candidate =
                 id -> mayLead(id) && (allowed == LeaderElector.Mode.UNCLEAN || !(waits || reported.awaits(id)));
         LeaderElector.Choice choice = LeaderElector.choose(
@@ -211,7 +207,7 @@ public final class PartitionChange {
                         partition.leader(),
                         replicas,
                         isr,
-                        elr,
+                        isr.isEmpty() ? reported.cleanCandidates(elr, replicas, absent, this::mayLead) : elr,
                         best,
                         candidate,
                         this::hasRoom,
@@ -244,6 +240,17 @@ public final class PartitionChange {
                         .anyMatch(id -> active.test(id)
                                 && !elr.contains(id)
                                 && reported.expected().contains(id));
+    }
+
+    /// A replica of a flushed topic stays eligible after a power loss, but its recovery cannot always distinguish a
+    /// corrupt batch from a torn one. Replicas report only while the partition has no leader.
+    private boolean awaitsComparison() {
+        if (!isr.isEmpty() || elr.isEmpty() || replicas.size() == 1) {
+            return false;
+        }
+        return partition.hasLeader()
+                ? rules.reports().of(topicId, partitionId, partition).waitsForMore()
+                : reported.awaitsComparison(elr, replicas, absent, this::mayLead);
     }
 
     /// While a replica counts as complete, brokers also report logs whose epochs they have not read yet. A new leader

@@ -13,14 +13,25 @@ import java.util.function.IntPredicate;
 /// @param includesOlderRelease whether a replica is on a broker whose release never reports
 /// @param flushed whether records are acknowledged only after an fsync. A leader may then lose a tail that its
 ///     followers have without having lost a committed record
+/// @param waitsForMore whether an eligible leader still waits for the reports of brokers that may be starting
 public record ReportedLogs(
-        Map<Integer, LogPosition> positions, Set<Integer> expected, boolean includesOlderRelease, boolean flushed) {
+        Map<Integer, LogPosition> positions,
+        Set<Integer> expected,
+        boolean includesOlderRelease,
+        boolean flushed,
+        boolean waitsForMore) {
 
     /// No replica has reported yet.
     public static final ReportedLogs NONE = new ReportedLogs(Map.of(), Set.of(), false, false);
 
     /// No replica will report.
     public static final ReportedLogs UNAVAILABLE = new ReportedLogs(Map.of(), Set.of(), true, false);
+
+    /// No eligible leader waits for other brokers.
+    public ReportedLogs(
+            Map<Integer, LogPosition> positions, Set<Integer> expected, boolean includesOlderRelease, boolean flushed) {
+        this(positions, expected, includesOlderRelease, flushed, false);
+    }
 
     /// Whether another replica's log proves that this one, which counts as complete, has lost records.
     ///
@@ -55,7 +66,7 @@ public record ReportedLogs(
     int bestKnown(List<Integer> replicas, List<AbsentReplica> absent, int lastKnownLeader, IntPredicate mayLead) {
         int candidate = longest(replicas, mayLead);
         LogPosition log = positions.get(candidate);
-        if (replicas.stream().allMatch(id -> positions.containsKey(id) || covers(candidate, id, absent))) {
+        if (noneCanBeBetter(candidate, replicas, absent)) {
             boolean isBest = log != null
                     && LogRanking.best(positions, _ -> true).stream()
                             .map(positions::get)
@@ -67,14 +78,51 @@ public record ReportedLogs(
         return includesOlderRelease && !isShort ? lastKnownLeader : PartitionRegistration.NO_LEADER;
     }
 
-    /// Whether none of these replicas may lead, and the log that [#bestKnown] elects without them has all their
-    /// committed records.
-    boolean replaces(List<Integer> complete, List<Integer> replicas, List<AbsentReplica> absent, IntPredicate mayLead) {
-        if (positions.isEmpty() || absent.isEmpty() || complete.stream().anyMatch(mayLead::test)) {
+    private boolean noneCanBeBetter(int candidate, List<Integer> replicas, List<AbsentReplica> absent) {
+        return replicas.stream().allMatch(id -> positions.containsKey(id) || covers(candidate, id, absent));
+    }
+
+    /// Which replicas can be elected cleanly while the ISR is empty. A log that has all records of an eligible leader
+    /// is complete too. It is preferred if it is longer, because the eligible leader may have lost its end
+    unnoticed.List<Integer> cleanCandidates(
+            List<Integer> eligible, List<Integer> replicas, List<AbsentReplica> absent, IntPredicate mayLead) {
+        if (positions.isEmpty()) {
+            return eligible;
+        }
+        List<Integer> running = eligible.stream().filter(mayLead::test).toList();
+        IntPredicate isComplete = running.isEmpty()
+                ? id -> eligible.stream().anyMatch(other -> covers(id, other, absent))
+                : id -> running.stream().anyMatch(other -> id == other || continues(id, other));
+        List<Integer> complete = replicas.stream()
+                .filter(id -> mayLead.test(id) && isComplete.test(id))
+                .toList();
+        return complete.stream()
+                .filter(id -> complete.stream().noneMatch(other -> continues(other, id)))
+                .toList();
+    }
+
+    /// Whether a replica that is about to report, or to be unfenced, may have acknowledged records that the eligible
+    /// leaders have lost. Two eligible leaders that have reported are evidence enough.
+    boolean awaitsComparison(
+            List<Integer> eligible, List<Integer> replicas, List<AbsentReplica> absent, IntPredicate mayLead) {
+        if (!waitsForMore) {
             return false;
         }
-        int best = bestKnown(replicas, absent, PartitionRegistration.NO_LEADER, mayLead);
-        return complete.stream().allMatch(id -> covers(best, id, absent));
+        int best = longest(replicas, mayLead);
+        return replicas.stream().anyMatch(id -> continues(id, best))
+                || !(eligible.stream().filter(positions::containsKey).count() > 1
+                        || noneCanBeBetter(best, replicas, absent));
+    }
+
+    /// Whether the replica has reported all records of the other one, and later ones.
+    private boolean continues(int brokerId, int otherId) {
+        LogPosition log = positions.get(brokerId);
+        LogPosition other = positions.get(otherId);
+        return log != null
+                && other != null
+                && log.endOffset() > other.endOffset()
+                && log.isLongerThan(other)
+                && log.includes(other);
     }
 
     private boolean covers(int candidate, int absentId, List<AbsentReplica> absent) {

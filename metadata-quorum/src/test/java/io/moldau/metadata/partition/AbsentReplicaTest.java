@@ -3,7 +3,6 @@ package io.moldau.metadata.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.metadata.partition.LogPosition.EpochEnd;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -50,24 +49,19 @@ class AbsentReplicaTest {
                 .isEqualTo(3);
     }
 
-    @ParameterizedTest(name = "{4}")
+    @ParameterizedTest(name = "{3}")
     @CsvSource(textBlock = """
-            50, true,  false, true,  the log reaches the position
-            49, true,  false, false, the log lacks the last record
-            50, false, false, false, the election would wait for replica 2
-            50, true,  true,  false, the eligible leader is back
+            50, false,  1, the log reaches the position
+            49, false, -1, the log lacks the last record
+            50, true,   3, the eligible leader is back
             """)
-    void anEligibleLeaderIsReplacedOnlyIfThatSettlesTheElection(
-            long end, boolean secondReports, boolean thirdMayLead, boolean replaced, String why) {
-        var reports = new HashMap<>(Map.of(1, new LogPosition(2, end, 0)));
-        if (secondReports) {
-            reports.put(2, LogPosition.EMPTY);
-        }
+    void aLogThatReachesThePositionReplacesAnEligibleLeader(long end, boolean thirdMayLead, int clean, String why) {
+        var reported = new ReportedLogs(Map.of(1, new LogPosition(2, end, 0)), Set.of(), false, false);
 
-        assertThat(new ReportedLogs(reports, Set.of(), false, false)
-                        .replaces(List.of(3), List.of(1, 2, 3), List.of(THIRD), id -> id != 3 || thirdMayLead))
+        assertThat(reported.cleanCandidates(
+                        List.of(3), List.of(1, 2, 3), List.of(THIRD), id -> id != 3 || thirdMayLead))
                 .as(why)
-                .isEqualTo(replaced);
+                .isEqualTo(clean < 0 ? List.of() : List.of(clean));
     }
 
     private static int elect(Map<Integer, LogPosition> reports, AbsentReplica absent) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.common.Errors;
+import io.moldau.common.MoldauVersion;
 import io.moldau.common.Uuid;
 import io.moldau.metadata.controller.BrokerHeartbeats;
 import io.moldau.metadata.controller.BrokerProcesses;
@@ -16,10 +17,13 @@ import io.moldau.metadata.message.BrokerHeartbeatRequest;
 import io.moldau.metadata.message.RegisterBrokerRequest;
 import io.moldau.metadata.message.ReplicaPosition;
 import io.moldau.metadata.message.RunEvidence;
+import io.moldau.metadata.message.TopicIds;
 import io.moldau.metadata.partition.LogPosition.EpochEnd;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.record.ConfigRecord;
 import io.moldau.metadata.record.DirectoryList;
+import io.moldau.metadata.record.FeatureLevelRecord;
+import io.moldau.metadata.record.FeatureRange;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.PartitionChangeRecord;
 import io.moldau.metadata.record.PartitionRecord;
@@ -47,6 +51,7 @@ class LostReplicasTest {
     private final BrokerHeartbeats sessions = new BrokerHeartbeats(1L << 40);
     private BrokerHeartbeat heartbeat = new BrokerHeartbeat(SETTINGS);
     private final Map<Integer, List<EpochEnd>> logs = new HashMap<>();
+    private boolean knowsCommits = true;
     private MetadataImage image = TestImages.withBrokers(3);
 
     private void allGoDown(boolean eligibleLeaders) {
@@ -89,6 +94,10 @@ class LostReplicasTest {
 
     private static RegisterBrokerRequest registration(int broker, RunEvidence.Builder run) {
         return TestImages.registration(broker, new Uuid(9, broker)).toBuilder()
+                .addFeatures(FeatureRange.newBuilder()
+                        .setName(MoldauVersion.FEATURE)
+                        .setMaxLevel(MoldauVersion.LEVEL_10.level()))
+                .setFlushedTopics(TopicIds.newBuilder().addIds(MetadataRecords.id(TOPIC)))
                 .setPreviousRun(run)
                 .build();
     }
@@ -122,7 +131,7 @@ class LostReplicasTest {
                     .setLeaderEpoch(partition().leaderEpoch())
                     .setLastEpoch(entry.epoch())
                     .setEndOffset(entry.endOffset())
-                    .setHighWatermark(log[log.length - 1].endOffset()));
+                    .setHighWatermark(knowsCommits ? log[log.length - 1].endOffset() : 0));
         }
         image = TestImages.apply(
                 image, heartbeat.plan(image, request.build(), sessions).records());
@@ -305,6 +314,76 @@ class LostReplicasTest {
                 .setValue("2");
         image = TestImages.apply(
                 image, List.of(MetadataRecords.of(minIsr.build()), MetadataRecords.of(eligible.build())));
+    }
+
+    private void flushedTopicLosesPower(Integer... eligible) {
+        allGoDownWithEligible(eligible);
+        var durability = ConfigRecord.newBuilder()
+                .setResourceType(2)
+                .setResourceName("t")
+                .setName("moldau.durability")
+                .setValue("flushed");
+        var level =
+                FeatureLevelRecord.newBuilder().setName(MoldauVersion.FEATURE).setLevel(MoldauVersion.LEVEL_10.level());
+        image = TestImages.apply(
+                image, List.of(MetadataRecords.of(durability.build()), MetadataRecords.of(level.build())));
+        knowsCommits = false;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 50, 1", "1, 49, 0", "2, 50, 2"})
+    void anEligibleLeaderOfAFlushedTopicYieldsToALogThatContinuesItsOwn(int other, long end, int elected) {
+        flushedTopicLosesPower(0, 1);
+        start(0, killed(0).setSameBoot(false), 49);
+        assertThat(partition().hasLeader()).isFalse();
+
+        start(other, killed(other).setSameBoot(false), end);
+        start(3 - other, killed(3 - other).setSameBoot(false), 49);
+
+        assertThat(partition().leader()).isEqualTo(elected);
+        assertThat(partition().uncleanEpoch()).isNotPositive();
+    }
+
+    @Test
+    void anEligibleLeaderOfAFlushedTopicWaitsEightSecondsForTheOthers() {
+        flushedTopicLosesPower(0, 1);
+        start(0, killed(0).setSameBoot(false), 50);
+
+        long epoch = Objects.requireNonNull(image.cluster().broker(0)).epoch();
+        for (int seconds = 1; seconds <= 8; seconds++) {
+            assertThat(partition().hasLeader()).isFalse();
+            sessions.touch(0, epoch, 1_000, seconds * 1_000_000_000L);
+            report(0, new EpochEnd(0, 50));
+        }
+
+        assertThat(partition().leader()).isZero();
+    }
+
+    @Test
+    void theLastLeaderOfAFlushedTopicIsNotReplacedBeforeTheReports() {
+        flushedTopicLosesPower(0, 1);
+        start(0, killed(0), 50);
+        start(1, killed(1).setSameBoot(false), 49);
+        assertThat(partition().isr()).containsExactly(0);
+
+        long epoch = Objects.requireNonNull(image.cluster().broker(0)).epoch();
+        image = TestImages.apply(
+                image, new FenceBroker(SETTINGS).plan(image, 0, epoch).records());
+        report(1, new EpochEnd(0, 49));
+        assertThat(partition().hasLeader()).isFalse();
+        report(0, new EpochEnd(0, 50));
+
+        assertThat(partition().leader()).isZero();
+    }
+
+    @Test
+    void aLongerLogOfAnotherHistoryDoesNotReplaceAnEligibleLeader() {
+        allGoDownWithEligible(0, 1);
+        knowsCommits = false;
+        start(2, killed(2), new EpochEnd(0, 60));
+        start(1, killed(1), new EpochEnd(0, 40), new EpochEnd(1, 50), new EpochEnd(1, 50));
+
+        assertThat(partition().leader()).isOne();
     }
 
     @Test
