@@ -83,8 +83,8 @@ public record ReportedLogs(
     }
 
     /// Which replicas can be elected cleanly while the ISR is empty. A log that has all records of an eligible leader
-    /// is complete too. It is preferred if it is longer, because the eligible leader may have lost its end
-    unnoticed.List<Integer> cleanCandidates(
+    /// is complete too. A longer one is preferred, because the eligible leader may have lost its end unnoticed.
+    List<Integer> cleanCandidates(
             List<Integer> eligible, List<Integer> replicas, List<AbsentReplica> absent, IntPredicate mayLead) {
         if (positions.isEmpty()) {
             return eligible;
