@@ -571,6 +571,15 @@ groups:
           summary: "{{ $labels.instance }} is a voter that lost its metadata log"
           description: "It does not vote until a leader has brought it up to date. Start the other controllers, and replace no further disk until it is ready. `/ready` has the details."
           runbook_url: "ops/docs/operations.md#moldauvoterrecovering"
+      - alert: MoldauVoterNotJoined
+        expr: "moldau_hazards{kind=\"voter_not_joined\"} > 0"
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} is a controller that does not become a voter or catch up"
+          description: "Stop no other controller until it votes. Check that the leader can connect to it. `/ready` has the details."
+          runbook_url: "ops/docs/operations.md#moldauvoternotjoined"
       - alert: MoldauQuorumNotFounded
         expr: "moldau_hazards{kind=\"quorum_not_founded\"} > 0"
         for: 2m

@@ -1392,6 +1392,28 @@ tests:
               description: "It does not vote until a leader has brought it up to date. Start the other controllers, and replace no further disk until it is ready. `/ready` has the details."
               runbook_url: "ops/docs/operations.md#moldauvoterrecovering"
   - interval: 30s
+    name: MoldauVoterNotJoined
+    input_series:
+      - series: "moldau_hazards{kind=\"voter_not_joined\",instance=\"a:9644\"}"
+        values: "0x4 1x20"
+      - series: "moldau_hazards{kind=\"voter_not_joined\",instance=\"b:9644\"}"
+        values: "0x24"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauVoterNotJoined
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauVoterNotJoined
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              kind: "voter_not_joined"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 is a controller that does not become a voter or catch up"
+              description: "Stop no other controller until it votes. Check that the leader can connect to it. `/ready` has the details."
+              runbook_url: "ops/docs/operations.md#moldauvoternotjoined"
+  - interval: 30s
     name: MoldauQuorumNotFounded
     input_series:
       - series: "moldau_hazards{kind=\"quorum_not_founded\",instance=\"a:9644\"}"

@@ -95,6 +95,7 @@ final class ControllerRole implements AutoCloseable {
         this.events = events;
         this.bootstrap = seeds.bootstrapAndStored();
         this.directories = directories;
+        services.hazards().nodeHasBroker(config.isBroker());
         this.admission = Admission.start(
                 AdmissionSetup.of(
                         config, seeds, config.metadataLogDir().resolve(METADATA_DIRECTORY), address(), voters()),
@@ -357,6 +358,16 @@ final class ControllerRole implements AutoCloseable {
     boolean hasJoined() {
         MetadataQuorumNode node = node();
         return node != null && node.quorum().hasJoined();
+    }
+
+    /// Whether the next controller may be restarted. Beside a broker, only a start waits for that, and only until a
+    /// hazard reports it: readiness also decides whether clients find the broker.
+    boolean isReady() {
+        MetadataQuorum member = quorum();
+        return member != null
+                && (config.isBroker()
+                        ? member.hasStartEnded()
+                        : member.hasJoined() && member.pendingVote().isEmpty());
     }
 
     /// @throws StartException if the quorum's member cannot start

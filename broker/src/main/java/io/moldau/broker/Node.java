@@ -426,7 +426,7 @@ public final class Node implements AutoCloseable {
                 base.tls()::states,
                 () -> parts.ready().isDone()
                         && !parts.ready().isCompletedExceptionally()
-                        && (controller == null || controller.hasJoined())
+                        && (controller == null || controller.isReady())
                         && (broker == null || !broker.isFenced())
                         && !services.hazards().blocksReadiness(),
                 stopped::get,

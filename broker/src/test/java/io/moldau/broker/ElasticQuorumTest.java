@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.common.MoldauVersion;
+import io.moldau.metadata.quorum.MetadataQuorum;
+import io.moldau.metadata.quorum.Voter;
 import io.moldau.testing.Await;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -167,6 +169,33 @@ class ElasticQuorumTest {
             "controller.quorum.auto.join.enable",
             "true"
         };
+    }
+
+    /// A fixed quorum refuses every new voter.
+    @Test
+    void aControllerThatJoinsByItselfIsReadyOnlyAsAVoter() throws Exception {
+        List<Integer> ports = TestCluster.freePorts(4);
+        String first = "127.0.0.1:" + ports.get(0);
+        String listeners = "PLAINTEXT://127.0.0.1:" + ports.get(3) + ",CONTROLLER://" + first;
+        try (TestCluster cluster = new TestCluster(data)
+                .add(1, "listeners", listeners, "controller.quorum.voters", "1@" + first)
+                .start()) {
+            String[] observer = controller(ports.get(2), first);
+            observer[observer.length - 1] = "false";
+            cluster.add(2, controller(ports.get(1), first)).add(3, observer).start();
+            NodeView joining = cluster.node(2).view();
+            MetadataQuorum quorum = Objects.requireNonNull(joining.quorum().get());
+
+            Await.until("the observer", cluster.node(3).view().serving()::getAsBoolean);
+            Await.until("the refusal", () -> quorum.pendingVote().orElse("").contains("UNSUPPORTED_VERSION"));
+            assertThat(quorum.hasJoined()).isTrue();
+            assertThat(joining.serving().getAsBoolean()).isFalse();
+
+            cluster.stop(1);
+            cluster.add(1, "listeners", listeners).start();
+            Await.until("its readiness", joining.serving()::getAsBoolean);
+            assertThat(quorum.state().voters()).extracting(Voter::nodeId).containsExactlyInAnyOrder(1, 2);
+        }
     }
 
     /// Raft's list of voters keeps the address with which a voter joined; its registration tells

@@ -30,6 +30,7 @@ import io.moldau.wire.protocol.Message;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -107,6 +108,9 @@ final class QuorumObserver implements AutoCloseable {
     }
 
     void start() {
+        if (config.autoJoin() && config.address() != null) {
+            quorum.joinsByItself("");
+        }
         loop.execute(this::tick);
     }
 
@@ -300,16 +304,26 @@ final class QuorumObserver implements AutoCloseable {
         }
         nextTryNanos = time.nanoseconds() + pauseNanos;
         pauseNanos = Math.min(LONGEST_PAUSE_NANOS, 2 * pauseNanos);
-        if (failure != null) {
-            LOG.info("this controller did not become a voter yet: {}", failure.getMessage());
-        } else if (answer instanceof AddRaftVoterResponseData added && added.errorCode() != 0) {
-            LOG.info(
-                    "this controller did not become a voter yet: {}",
-                    new ApiException(Errors.forCode(added.errorCode()), String.valueOf(added.errorMessage()))
-                            .getMessage());
-        } else if (answer instanceof RemoveRaftVoterResponseData removed) {
-            LOG.info("this node's earlier directory is still a voter: {}", removed.errorMessage());
+        String refusal = refusal(answer, failure);
+        quorum.joinsByItself(refusal);
+        if (!refusal.isEmpty()) {
+            LOG.info("this controller did not become a voter yet: {}", refusal);
         }
+    }
+
+    /// Empty if there is none.
+    private static String refusal(@Nullable Message answer, @Nullable Throwable failure) {
+        if (failure != null) {
+            Throwable cause = failure instanceof CompletionException ? failure.getCause() : null;
+            return String.valueOf((cause == null ? failure : cause).getMessage());
+        }
+        return switch (answer) {
+            case AddRaftVoterResponseData added
+            when added.errorCode() != 0 -> Errors.forCode(added.errorCode()) + ": " + added.errorMessage();
+            case RemoveRaftVoterResponseData removed ->
+                "this node's earlier directory is still a voter: " + removed.errorMessage();
+            case null, default -> "";
+        };
     }
 
     @Override

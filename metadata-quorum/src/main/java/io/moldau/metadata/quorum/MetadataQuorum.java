@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -88,6 +89,17 @@ public interface MetadataQuorum extends AutoCloseable {
 
     /// Whether this controller has taken its place since its start: it waits for nothing, and has known a leader.
     default boolean hasJoined() {
+        return true;
+    }
+
+    /// Why this controller cannot replace another voter yet, although it is meant to vote. Empty once it votes and
+    /// has applied the committed log, and for an observer that is to stay one.
+    default Optional<String> pendingVote() {
+        return Optional.empty();
+    }
+
+    /// Whether it has joined without a [#pendingVote] at some time since its start, or a hazard has said why not.
+    default boolean hasStartEnded() {
         return true;
     }
 

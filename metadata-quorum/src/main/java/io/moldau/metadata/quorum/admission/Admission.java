@@ -373,6 +373,11 @@ public final class Admission implements AutoCloseable {
         return !isSuperseded() && clones.isCleared() && standing.mayVoteFor(candidate, peers.latest());
     }
 
+    /// Whether it still looks for a second process of this voter, and so does not vote.
+    public boolean isSearchingForClones() {
+        return !clones.isCleared();
+    }
+
     /// Whether this controller, whose log ends there, may stand for election.
     public boolean mayStand(LogPosition last) {
         return !adoption.isOutdated() && mayVoteFor(last);

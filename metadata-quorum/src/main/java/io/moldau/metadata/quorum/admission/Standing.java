@@ -4,7 +4,6 @@ import io.moldau.common.Uuid;
 import io.moldau.metadata.message.ControllerStatus;
 import io.moldau.metadata.quorum.admission.Admission.MemberState;
 import java.util.Collection;
-import org.jspecify.annotations.Nullable;
 
 /// How far a controller has come towards voting, and what that allows it. Pure.
 ///
@@ -22,13 +21,12 @@ final class Standing {
         ADMITTED
     }
 
+    private final CatchUp catchUp = new CatchUp();
     private volatile Phase phase;
     private volatile Uuid incarnation = Uuid.ZERO;
     private volatile Survey survey = Survey.NOBODY;
     private volatile boolean heardEnough;
     private volatile boolean resumed;
-    /// What a leader had committed when this controller first heard from it, in that leader's term.
-    private volatile @Nullable LogPosition target;
 
     Standing(Phase phase) {
         this.phase = phase;
@@ -79,20 +77,13 @@ final class Standing {
     }
 
     void heardFromLeader(long term, long committedIndex) {
-        LogPosition known = target;
-        if (phase == Phase.RECOVERING && (known == null || term > known.term())) {
-            target = new LogPosition(term, committedIndex);
+        if (phase == Phase.RECOVERING) {
+            catchUp.heardFromLeader(term, committedIndex);
         }
     }
 
     boolean isCaughtUp(MemberState state) {
-        LogPosition needed = target;
-        return state.leading()
-                ? state.applied().term() == state.currentTerm()
-                // An entry of the leader's own term is committed only after those of all earlier terms.
-                : needed != null
-                        && state.applied().term() >= needed.term()
-                        && state.applied().index() >= needed.index();
+        return catchUp.isReached(state.applied(), state.leading(), state.currentTerm(), /* votersCommitted= */ true);
     }
 
     /// @param others the last status of each other controller

@@ -33,7 +33,7 @@ final class FullDiskPause {
 
     void writeFailed(long nowNanos) {
         failedNanos = nowNanos;
-        hazards.raise(
+        hazards.raiseForController(
                 Hazard.METADATA_DISK_STALLED,
                 subject(),
                 "The disk of the metadata log is full, so this controller neither votes nor stores metadata changes."

@@ -5,6 +5,7 @@ import io.moldau.metadata.image.MetadataPosition;
 import io.moldau.metadata.quorum.AppliedMetadata;
 import io.moldau.metadata.quorum.Voter;
 import io.moldau.metadata.quorum.admission.Admission;
+import io.moldau.metadata.quorum.admission.CatchUp;
 import io.moldau.metadata.quorum.admission.LogPosition;
 import io.moldau.metadata.quorum.transport.RaftMessage;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -22,6 +24,7 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe. Its methods may wait for the disk, so no network thread calls them.
 final class GuardedServer {
 
+    private final RaftServer.Division division;
     private final RaftServer server;
     private final JoiningVoter joining;
     private final OwnLog log;
@@ -39,6 +43,7 @@ final class GuardedServer {
     private final RaftNames names;
     private final VoteSealing votes;
     private final LogWrites writes = new LogWrites();
+    private final CatchUp catchUp = new CatchUp();
     private volatile MetadataPosition committedAtShutdown = MetadataPosition.NONE;
 
     GuardedServer(
@@ -48,6 +53,7 @@ final class GuardedServer {
             Admission admission,
             RaftNames names,
             VoteSealing votes) {
+        this.division = division;
         this.server = division.getRaftServer();
         this.joining = new JoiningVoter(division);
         this.log = log;
@@ -63,6 +69,19 @@ final class GuardedServer {
 
     LogGuard guard() {
         return guard;
+    }
+
+    /// See [CatchUp].
+    boolean hasCaughtUp() {
+        LogPosition applied = position(log.lastApplied());
+        RaftConfiguration voters = division.getRaftConf();
+        return catchUp.isReached(
+                applied,
+                division.getInfo().isLeader(),
+                log.currentTerm(),
+                voters.getPeer(server.getId()) != null
+                        && voters.getPreviousPeers().isEmpty()
+                        && applied.index() >= voters.getLogEntryIndex());
     }
 
     /// A leader does not list this voter, so Ratis is about to close the log, which cannot be read afterwards.
@@ -151,8 +170,20 @@ final class GuardedServer {
     private CompletableFuture<AppendEntriesReplyProto> checkedAppend(AppendEntriesRequestProto request)
             throws IOException {
         guard.check(request);
-        admission.heardFromLeader(request.getLeaderTerm(), request.getLeaderCommit());
+        long committed = commitOfLeader(request);
+        admission.heardFromLeader(request.getLeaderTerm(), committed);
+        catchUp.heardFromLeader(request.getLeaderTerm(), committed);
         return server.appendEntriesAsync(request).thenCompose(this::ifDurable);
+    }
+
+    /// Ratis limits `leaderCommit` to the end of the request, however far the follower is behind.
+    private static long commitOfLeader(AppendEntriesRequestProto request) {
+        return request.getCommitInfosList().stream()
+                .filter(info -> info.getServer()
+                        .getId()
+                        .equals(request.getServerRequest().getRequestorId()))
+                .mapToLong(CommitInfoProto::getCommitIndex)
+                .reduce(request.getLeaderCommit(), Math::max);
     }
 
     /// After a write has failed its entries are still in memory, where Ratis finds them for the leader's repeat.

@@ -88,6 +88,7 @@ public final class RatisQuorum implements MetadataQuorum {
     private final DiskWatch diskWatch;
     private final LogFileWatch logFileWatch;
     private final QuorumWatch quorumWatch;
+    private final JoinWatch joinWatch;
     private final ElectionWatch electionWatch;
     private final FullDiskPause fullDisk;
     private final PeerAddresses addresses;
@@ -128,6 +129,9 @@ public final class RatisQuorum implements MetadataQuorum {
     private volatile boolean dismissed;
 
     private volatile @Nullable UnconfirmedRemoval removal;
+
+    /// Why the last request to become a voter failed, or empty; null if this controller does not join by itself.
+    private volatile @Nullable String joinRefusal;
 
     private final CompletableFuture<Void> retired = new CompletableFuture<>();
 
@@ -207,6 +211,7 @@ public final class RatisQuorum implements MetadataQuorum {
         this.electionWatch = new ElectionWatch(this::electionFailed, directory.path());
         this.fullDisk = new FullDiskPause(hazards, directory.path(), directory::usableBytes);
         this.quorumWatch = new QuorumWatch(hazards, time.nanoseconds());
+        this.joinWatch = new JoinWatch(hazards);
         this.addresses = new PeerAddresses(
                 Stream.concat(config.voters().stream(), Stream.of(config.self()))
                         .distinct()
@@ -572,7 +577,35 @@ public final class RatisQuorum implements MetadataQuorum {
         return !admission.isWaiting() && quorumWatch.hasHadLeader(reads.hasLeader());
     }
 
+    @Override
+    public Optional<String> pendingVote() {
+        if (isObserver() && !config.fixed()) {
+            return Optional.ofNullable(dismissed ? null : joinRefusal)
+                    .map(refusal -> "This controller joins the quorum by itself, and is not a voter yet"
+                            + (refusal.isEmpty() ? "." : " (" + refusal + ")."));
+        }
+        if (!(member.serving instanceof GuardedServer serving && serving.hasCaughtUp())) {
+            return Optional.of("This controller has not applied the committed metadata log yet.");
+        }
+        return admission.isSearchingForClones()
+                ? Optional.of("This controller does not vote until it has checked for a second process with its id.")
+                : Optional.empty();
+    }
+
+    @Override
+    public boolean hasStartEnded() {
+        return joinWatch.hasStartEnded(
+                member.paused || (hasJoined() && pendingVote().isEmpty()));
+    }
+
     // ---- Becoming a voter, and ceasing to be one.
+
+    /// This controller requests to become a voter whenever it is none.
+    ///
+    /// @param lastRefusal empty if there was none
+    public void joinsByItself(String lastRefusal) {
+        joinRefusal = lastRefusal;
+    }
 
     /// Whether this controller follows the log by fetching it, because it is no voter.
     public boolean isObserver() {
@@ -1088,7 +1121,10 @@ public final class RatisQuorum implements MetadataQuorum {
         long now = time.nanoseconds();
         QuorumState state = state();
         boolean hasLeader = reads.hasLeader(state);
-        quorumWatch.observe(hasLeader, admission.isWaiting() || isSuperseded() || member.paused, state.voters(), now);
+        boolean explained = admission.isWaiting() || isSuperseded() || member.paused;
+        quorumWatch.observe(hasLeader, explained, state.voters(), now);
+        joinWatch.observe(hasLeader, explained ? Optional.empty() : pendingVote(), now);
+        var _ = hasStartEnded();
         if (!hasLeader) {
             admission.leadershipInDoubt();
         }

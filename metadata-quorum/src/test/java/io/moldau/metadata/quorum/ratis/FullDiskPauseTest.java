@@ -35,6 +35,17 @@ class FullDiskPauseTest {
         assertThat(pause.isRetryDue(FullDiskPause.RETRY_NANOS)).isFalse();
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, false", "false, true"})
+    void aPauseKeepsABrokerInService(boolean hasBroker, boolean blocksReadiness) {
+        var hazards = new Hazards();
+        hazards.nodeHasBroker(hasBroker);
+        new FullDiskPause(hazards, root, () -> 0).writeFailed(0);
+
+        assertThat(hazards.count(Hazard.METADATA_DISK_STALLED)).isOne();
+        assertThat(hazards.blocksReadiness()).isEqualTo(blocksReadiness);
+    }
+
     /// The file that is opened after the pause has space.
     @ParameterizedTest
     @CsvSource({"true, false", "false, false", "true, true", "false, true"})

@@ -117,7 +117,7 @@ final class OperatedQuorum implements AutoCloseable {
 
         /// As `/ready` says.
         boolean isReady() {
-            return quorum.hasJoined() && !hazards.blocksReadiness();
+            return quorum.hasJoined() && quorum.pendingVote().isEmpty() && !hazards.blocksReadiness();
         }
 
         String key() {

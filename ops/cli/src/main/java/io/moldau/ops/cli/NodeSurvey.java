@@ -1,5 +1,6 @@
 package io.moldau.ops.cli;
 
+import io.moldau.common.hazard.Hazard;
 import io.moldau.common.time.Time;
 import io.moldau.ops.report.Diagnosis;
 import io.moldau.ops.report.Finding;
@@ -58,8 +59,12 @@ record NodeSurvey(List<Finding> findings, List<HazardReport> hazards, boolean na
     }
 
     /// Whether the quorum may be gone: all hazards that block readiness concern it, and a dead controller raises none.
+    /// A paused one does not block the readiness of its broker.
     boolean doubtsQuorum() {
-        return namedNodeIsDown || hazards.stream().anyMatch(HazardReport::blocksReadiness);
+        return namedNodeIsDown
+                || hazards.stream()
+                        .anyMatch(hazard ->
+                                hazard.blocksReadiness() || hazard.kind().equals(Hazard.METADATA_DISK_STALLED.label()));
     }
 
     /// How far the other clock is ahead, to a second.

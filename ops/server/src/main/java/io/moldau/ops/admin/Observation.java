@@ -12,6 +12,7 @@ import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.metadata.quorum.MetadataQuorum;
 import io.moldau.ops.report.HazardReport;
 import io.moldau.ops.report.QuorumReport;
 import io.moldau.ops.state.Leaders;
@@ -26,6 +27,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
@@ -62,11 +64,7 @@ final class Observation {
         if (node.stopping().getAsBoolean()) {
             reasons.add("the node is stopping");
         } else if (!node.serving().getAsBoolean() && raised.stream().noneMatch(HazardReport::blocksReadiness)) {
-            reasons.add(
-                    node.broker() == null
-                            ? "the controller has not joined its quorum"
-                            : "the broker is fenced: it has not caught up with the metadata, or has lost its"
-                                    + " controller");
+            reasons.add(whyNotServing());
         }
         NodeView.Broker broker = node.broker();
         if (broker != null && node.isRecovering()) {
@@ -83,6 +81,15 @@ final class Observation {
                 .flatMap(Stream::ofNullable)
                 .toList();
         return Answers.Ready.of(reasons, limits, raised);
+    }
+
+    private String whyNotServing() {
+        MetadataQuorum quorum = node.quorum().get();
+        Optional<String> pending = quorum == null || !quorum.hasJoined() ? Optional.empty() : quorum.pendingVote();
+        if (node.broker() == null || (quorum != null && !quorum.hasStartEnded())) {
+            return pending.orElse("the controller has not joined its quorum");
+        }
+        return "the broker is fenced: it has not caught up with the metadata, or has lost its controller";
     }
 
     Answers.Safe safeToStop() {

@@ -15,10 +15,7 @@ public record HazardReport(String kind, String subject, String text, boolean blo
     public static List<HazardReport> of(Hazards hazards) {
         return hazards.all().stream()
                 .map(hazard -> new HazardReport(
-                        hazard.kind().label(),
-                        hazard.subject(),
-                        hazard.text(),
-                        hazard.kind().blocksReadiness()))
+                        hazard.kind().label(), hazard.subject(), hazard.text(), hazard.blocksReadiness()))
                 .toList();
     }
 

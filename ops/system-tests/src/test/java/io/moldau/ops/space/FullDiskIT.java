@@ -364,11 +364,9 @@ class FullDiskIT {
                     // Longer than a session, and than the delay of a retry.
                     Await.pass(Duration.ofSeconds(10));
                     load.awaitWrites(UNAFFECTED);
+                    assertThat(node.get("/ready").statusCode()).isEqualTo(200);
                     volume.free();
-                    cluster.await(
-                            "the controller to continue",
-                            SOON,
-                            () -> node.get("/ready").statusCode() == 200);
+                    cluster.await("the controller to continue", SOON, () -> !isPaused(cluster, 1));
                     administer(admin, GREEDY, rounds);
                     restartOnFullDisk(cluster, node, volume, rounds);
                     load.awaitWrites(RETURN);
@@ -433,11 +431,9 @@ class FullDiskIT {
                     // Longer than a session.
                     Await.pass(Duration.ofSeconds(10));
                     assertThat(cluster.view().leader(GREEDY.topic(), 0)).isEqualTo(1);
+                    assertThat(node.get("/ready").statusCode()).isEqualTo(200);
                     volume.free();
-                    cluster.await(
-                            "its controller to continue",
-                            SOON,
-                            () -> node.get("/ready").statusCode() == 200);
+                    cluster.await("its controller to continue", SOON, () -> !isPaused(cluster, 1));
                     load.awaitWrites(RETURN);
                     load.readBack();
                 }

@@ -65,7 +65,9 @@ public enum Hazard {
     /// A transaction outlasts its longest timeout, so `read_committed` consumers wait.
     HANGING_TRANSACTION(false),
     /// The last backup failed, or the cluster lacks a backup that it should have.
-    BACKUP_STALLED(false);
+    BACKUP_STALLED(false),
+    /// A controller that is meant to vote does not become a voter, or does not catch up with the leader.
+    VOTER_NOT_JOINED(true);
 
     /// A node describes each raised hazard as a read-only broker setting, `moldau.hazard.KIND.N`, so that a client
     /// finds the hazards of all brokers without knowing their admin listeners.
@@ -77,7 +79,7 @@ public enum Hazard {
         this.blocksReadiness = blocksReadiness;
     }
 
-    /// Whether `/ready` is 503 while it is raised.
+    /// Whether `/ready` is 503 while it is raised, except by [Hazards#raiseForController] beside a broker.
     public boolean blocksReadiness() {
         return blocksReadiness;
     }

@@ -15,7 +15,12 @@ public final class Hazards {
 
     /// @param subject what it is about, such as a directory or a node; empty for the node as a whole
     /// @param text the cause, and a remedy that does no harm
-    public record Raised(Hazard kind, String subject, String text) {}
+    /// @param blocksReadiness whether it makes `/ready` 503 on this node
+    public record Raised(Hazard kind, String subject, String text, boolean blocksReadiness) {
+        public Raised(Hazard kind, String subject, String text) {
+            this(kind, subject, text, kind.blocksReadiness());
+        }
+    }
 
     /// Called for each change, under the monitor of [Hazards], so that changes are reported in order.
     @FunctionalInterface
@@ -26,6 +31,7 @@ public final class Hazards {
 
     private final Listener listener;
     private final Map<Hazard, Map<String, Raised>> raised = new EnumMap<>(Hazard.class);
+    private boolean hasBroker;
 
     /// Without a listener.
     public Hazards() {
@@ -38,12 +44,25 @@ public final class Hazards {
 
     /// Raising it again with the same text changes nothing, so a periodic check may call this every time.
     public synchronized void raise(Hazard kind, String subject, String causeAndRemedy) {
-        Map<String, Raised> ofKind = raised.computeIfAbsent(kind, _ -> new LinkedHashMap<>());
-        if (ofKind.size() >= MAX_SUBJECTS && !ofKind.containsKey(subject)) {
+        raise(new Raised(kind, subject, causeAndRemedy));
+    }
+
+    /// For a condition that stops only the controller. A broker in the same process serves, so the node stays ready.
+    public synchronized void raiseForController(Hazard kind, String subject, String causeAndRemedy) {
+        raise(new Raised(kind, subject, causeAndRemedy, kind.blocksReadiness() && !hasBroker));
+    }
+
+    /// Before the node's controller starts.
+    public synchronized void nodeHasBroker(boolean isBroker) {
+        hasBroker = isBroker;
+    }
+
+    private void raise(Raised hazard) {
+        Map<String, Raised> ofKind = raised.computeIfAbsent(hazard.kind(), _ -> new LinkedHashMap<>());
+        if (ofKind.size() >= MAX_SUBJECTS && !ofKind.containsKey(hazard.subject())) {
             return;
         }
-        var hazard = new Raised(kind, subject, causeAndRemedy);
-        if (!hazard.equals(ofKind.put(subject, hazard))) {
+        if (!hazard.equals(ofKind.put(hazard.subject(), hazard))) {
             listener.changed(hazard, true);
         }
     }
@@ -92,6 +111,6 @@ public final class Hazards {
     }
 
     public boolean blocksReadiness() {
-        return all().stream().anyMatch(hazard -> hazard.kind().blocksReadiness());
+        return all().stream().anyMatch(Raised::blocksReadiness);
     }
 }
