@@ -114,6 +114,19 @@ record MetaProperties(String clusterId, int nodeId, Uuid directoryId) {
             storage.syncDirectory(directory);
             return stamp;
         }
+        rewrite(storage, directory, properties, level);
+        return level;
+    }
+
+    /// Keeps the stamp and the other ids. Durable on return.
+    static void changeCluster(LogStorage storage, Path directory, Uuid clusterId) throws IOException {
+        Properties properties = load(storage, directory);
+        properties.setProperty("cluster.id", clusterId.toString());
+        rewrite(storage, directory, properties, stamp(directory, properties));
+    }
+
+    private static void rewrite(LogStorage storage, Path directory, Properties properties, MoldauVersion level)
+            throws IOException {
         var fields = new StringBuilder();
         for (String key : new String[] {"cluster.id", "directory.id", "node.id"}) {
             String value = properties.getProperty(key);
@@ -128,7 +141,6 @@ record MetaProperties(String clusterId, int nodeId, Uuid directoryId) {
                 .append('\n');
         String text = checksum(fields.toString()) + fields;
         storage.replace(directory.resolve(FILE_NAME), text.getBytes(StandardCharsets.UTF_8), true);
-        return level;
     }
 
     private static Properties load(LogStorage storage, Path directory) throws IOException {

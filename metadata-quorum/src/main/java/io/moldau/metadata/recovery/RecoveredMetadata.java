@@ -93,7 +93,7 @@ public final class RecoveredMetadata {
         return delta.apply(new MetadataProvenance(recovery.offset(), recovery.term(), nowMs));
     }
 
-    private static MetadataImage withoutOpenTransaction(MetadataImage image) {
+    static MetadataImage withoutOpenTransaction(MetadataImage image) {
         var delta = new MetadataDelta(image);
         if (!image.openTransaction().isEmpty()) {
             delta.replay(MetadataRecords.abortTransaction("the quorum is recovered"));

@@ -15,6 +15,8 @@ import org.apache.kafka.clients.admin.AdminClientConfig;
 ///
 /// @param client the settings for TLS and SASL, and how long to wait
 record LostQuorumCheck(ToolContext context, Properties client) {
+    private static final String REHEARSAL = " To practise on copies, use --rehearsal.";
+
     private record Address(String host, int port) {
         @Override
         public String toString() {
@@ -33,7 +35,8 @@ record LostQuorumCheck(ToolContext context, Properties client) {
                     if (controller.id() == nodeId) {
                         throw new ToolException(
                                 "Controller " + nodeId + " is running at " + address + ".",
-                                "Check it with 'moldau quorum status'. If the quorum is lost, stop that node first.");
+                                "Check it with 'moldau quorum status'. If the quorum is lost, stop that node first."
+                                        + REHEARSAL);
                     }
                     running.add(address);
                 }
@@ -42,7 +45,8 @@ record LostQuorumCheck(ToolContext context, Properties client) {
         if (running.size() > registered.size() / 2) {
             throw new ToolException(
                     "A majority of the controllers responds: " + running + " of " + registered + ".",
-                    "Check them with 'moldau quorum status'. If they have lost their logs, stop them first.");
+                    "Check them with 'moldau quorum status'. If they have lost their logs, stop them first."
+                            + REHEARSAL);
         }
         // An earlier recovery may run at the address of any former voter.
         image.history().recovery().formerControllers().stream()

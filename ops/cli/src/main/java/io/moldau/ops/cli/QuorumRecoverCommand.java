@@ -10,6 +10,7 @@ import io.moldau.metadata.recovery.RecoverySources;
 import io.moldau.ops.recovery.RecoveryPrintout;
 import io.moldau.ops.recovery.RecoveryRisks;
 import io.moldau.ops.recovery.RecoveryTarget;
+import io.moldau.ops.recovery.RehearsalCopies;
 import io.moldau.ops.recovery.Survivors;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,6 +20,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -45,7 +47,9 @@ import picocli.CommandLine.Option;
             "  moldau quorum recover --data data1 --from copy-of-4 --from copy-of-5",
             "  moldau quorum recover --data empty --node-id 1 --from copy-of-4 --without-broker 5 --confirm",
             "  moldau quorum recover --without-broker 5 --confirm",
-            "  moldau quorum recover --finish"
+            "  moldau quorum recover --finish",
+            "  moldau quorum recover --rehearsal --data copy-of-data1 --from copy-of-data4 --confirm",
+            "  moldau quorum recover --rehearsal --log-dirs copy-of-data4 --confirm"
         })
 final class QuorumRecoverCommand implements Callable<Integer> {
     /// How long a running controller may take to name its leader, without `--timeout`.
@@ -83,6 +87,20 @@ final class QuorumRecoverCommand implements Callable<Integer> {
             description = "Goes on although the copies of some brokers are missing. Partitions still wait for them.")
     private boolean withoutCopies;
 
+    @Option(
+            names = "--rehearsal",
+            description = "Recovers copies as another cluster, which fences no voter of the original and which the"
+                    + " original's nodes refuse. The directory of --data leaves its cluster; --from is only read.")
+    private boolean rehearsal;
+
+    @Option(
+            names = "--log-dirs",
+            paramLabel = "DIR",
+            arity = "1..*",
+            description = "With --rehearsal, instead of --data: moves copies of log directories to the rehearsal's"
+                    + " cluster.")
+    private List<Path> logDirs = List.of();
+
     @Option(names = "--confirm", description = "Confirms the change.")
     private boolean confirm;
 
@@ -99,6 +117,9 @@ final class QuorumRecoverCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Path directory = data;
+        if (!logDirs.isEmpty()) {
+            return onDisk(logDirs, this::convertCopies);
+        }
         if (directory == null) {
             alterRunningRecovery();
             return ClusterCommand.DONE;
@@ -109,9 +130,21 @@ final class QuorumRecoverCommand implements Callable<Integer> {
                     "Recover with --data, start the controller, and check the cluster before --finish.");
         }
         checkPaths(directory);
-        try (var target = new RecoveryTarget(directory)) {
-            RecoveryPrintout printout = recover(directory, target);
-            context.print(options.json(), printout.json(), printout.text());
+        return onDisk(List.of(directory), () -> {
+            try (var target = new RecoveryTarget(directory)) {
+                RecoveryPrintout printout = recover(directory, target);
+                context.print(options.json(), printout.json(), printout.text());
+            }
+        });
+    }
+
+    private interface DiskStep {
+        void run() throws IOException;
+    }
+
+    private static int onDisk(List<Path> directories, DiskStep step) {
+        try {
+            step.run();
             return ClusterCommand.DONE;
         } catch (RecoveryRefusal e) {
             throw new ToolException(String.valueOf(e.getMessage()), e.remedy());
@@ -119,12 +152,37 @@ final class QuorumRecoverCommand implements Callable<Integer> {
             throw new ToolException(String.valueOf(e.getMessage()), NewerDirectories.REMEDY);
         } catch (IOException | StartException e) {
             throw new ToolException(
-                    "The recovery in " + directory + " failed: " + e + ".",
+                    "The recovery in "
+                            + directories.stream().map(Path::toString).collect(Collectors.joining(", ")) + " failed: "
+                            + e + ".",
                     "No log was deleted. Check disk space and permissions, and run the same command again.");
         }
     }
 
+    private void convertCopies() throws IOException {
+        if (!rehearsal
+                || data != null
+                || !from.isEmpty()
+                || nodeId != null
+                || withoutCopies
+                || finish
+                || !withoutBrokers.isEmpty()) {
+            throw new ToolException(
+                    "--log-dirs needs --rehearsal, and excludes the options of a recovery.",
+                    "Recover the controller's copy with --rehearsal --data, and convert the others in a second command.");
+        }
+        logDirs.forEach(NewerDirectories::refuse);
+        RehearsalCopies copies = RehearsalCopies.convert(logDirs, confirm);
+        context.print(options.json(), copies.json(), copies.text());
+    }
+
     private void alterRunningRecovery() {
+        if (rehearsal) {
+            // It would not keep the request from reaching the original.
+            throw new ToolException(
+                    "--rehearsal needs --data or --log-dirs.",
+                    "For a rehearsal that is running, leave it out and give that cluster's address.");
+        }
         if (!from.isEmpty() || nodeId != null || withoutCopies || (!finish && withoutBrokers.isEmpty())) {
             throw new ToolException(
                     "No directory to recover was named.",
@@ -167,13 +225,14 @@ final class QuorumRecoverCommand implements Callable<Integer> {
 
     private RecoveryPrintout recover(Path directory, RecoveryTarget target) throws IOException {
         int id = target.nodeId(nodeId);
-        Survivors survivors = Survivors.read(paths(directory));
+        Survivors found = Survivors.read(paths(directory));
+        Survivors survivors = rehearsal ? found.forRehearsal() : found;
         if (survivors.sources().isEmpty()) {
             survivors.unreadable().forEach(context::note);
         }
         RecoverySources sources = RecoverySources.of(survivors.sources());
         MetadataImage newest = sources.newest().image();
-        target.checkIdentity(id, newest.cluster().clusterId());
+        target.checkIdentity(id, newest.cluster().clusterId(), rehearsal);
         new LostQuorumCheck(context, options.hasTimeout() ? options.properties() : options.properties(LEADER_SECONDS))
                 .run(newest, id);
         SortedSet<Integer> without = skippedBrokers(sources);
@@ -202,6 +261,9 @@ final class QuorumRecoverCommand implements Callable<Integer> {
         RandomGenerator random = NodeServices.real().random();
         MetadataImage recovered =
                 RecoveredMetadata.of(sources, without, context.time().milliseconds(), random);
+        if (rehearsal) {
+            target.convertForRehearsal();
+        }
         Path kept = target.install(recovered, id, random).orElse(null);
         return new RecoveryPrintout(id, sources, risks, missing, without, recovered, kept);
     }

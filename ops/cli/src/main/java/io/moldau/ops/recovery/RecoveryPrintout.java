@@ -1,8 +1,10 @@
 package io.moldau.ops.recovery;
 
+import io.moldau.common.Uuid;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.recovery.RecoverySource;
 import io.moldau.metadata.recovery.RecoverySources;
+import io.moldau.metadata.recovery.Rehearsal;
 import io.moldau.ops.report.TextTable;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -124,7 +126,16 @@ public record RecoveryPrintout(
     }
 
     private String dryRun() {
-        return "Nothing was changed. With --confirm, node " + nodeId + " becomes the only voter of the quorum.";
+        return "Nothing was changed. With --confirm, node " + nodeId + " becomes the only voter of the quorum."
+                + rehearsalNote();
+    }
+
+    private String rehearsalNote() {
+        Uuid clusterId = sources.newest().image().cluster().clusterId();
+        return Rehearsal.isRehearsal(clusterId)
+                ? "\nThis is a rehearsal: the node belongs to cluster " + clusterId + " and fences no voter of the"
+                        + " original. Use copies only. Convert the brokers' copies with --rehearsal --log-dirs."
+                : "";
     }
 
     private String nextSteps() {
@@ -135,7 +146,7 @@ public record RecoveryPrintout(
                 + " with that address.\n"
                 + "  3. Check topics, their settings, ACLs and users. Then run 'moldau quorum recover --finish'.\n"
                 + "  4. Start controllers with empty directories and --join, naming this one. Without --join, a former"
-                + " first node founds another cluster.";
+                + " first node founds another cluster." + rehearsalNote();
     }
 
     private static String kind(RecoverySource source) {

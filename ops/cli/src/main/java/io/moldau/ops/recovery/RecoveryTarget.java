@@ -1,11 +1,13 @@
 package io.moldau.ops.recovery;
 
 import io.moldau.broker.lifecycle.DataDirectories;
+import io.moldau.broker.lifecycle.RehearsalDirectories;
 import io.moldau.broker.lifecycle.StartException;
 import io.moldau.common.Uuid;
 import io.moldau.log.storage.NioLogStorage;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.quorum.ratis.RecoveredDirectory;
+import io.moldau.metadata.recovery.Rehearsal;
 import io.moldau.ops.cli.ToolException;
 import java.io.Closeable;
 import java.io.IOException;
@@ -71,10 +73,16 @@ public final class RecoveryTarget implements Closeable {
         return id;
     }
 
+    /// @param converted whether [#convertForRehearsal] is to precede the installation
     /// @throws ToolException if the node would refuse the directory with this metadata in it
-    public void checkIdentity(int nodeId, Uuid clusterId) {
+    public void checkIdentity(int nodeId, Uuid clusterId, boolean converted) throws IOException {
+        Uuid expected = converted
+                ? RehearsalDirectories.clusterId(data)
+                        .filter(own -> Rehearsal.id(own).equals(clusterId))
+                        .orElse(clusterId)
+                : clusterId;
         try {
-            var _ = DataDirectories.clusterId(List.of(data), nodeId, clusterId.toString());
+            var _ = DataDirectories.clusterId(List.of(data), nodeId, expected.toString());
         } catch (StartException e) {
             throw new ToolException(
                     data + " cannot hold the metadata of cluster " + clusterId + ": " + e.getMessage(),
@@ -96,6 +104,10 @@ public final class RecoveryTarget implements Closeable {
         }
     }
 
+    public void convertForRehearsal() throws IOException {
+        RehearsalDirectories.convert(new NioLogStorage(), data);
+    }
+
     /// @return where the previous metadata log is now, if there was one
     public Optional<Path> install(MetadataImage image, int nodeId, RandomGenerator random) throws IOException {
         if (!Files.exists(data.resolve(IDENTITY)) && directory.nodeId() < 0) {
@@ -106,7 +118,12 @@ public final class RecoveryTarget implements Closeable {
             lock();
         }
         String id = identity().getProperty("directory.id");
-        return directory.install(image, nodeId, id == null ? Uuid.random(random) : Uuid.fromString(id.strip()), random);
+        Optional<Path> kept = directory.install(
+                image, nodeId, id == null ? Uuid.random(random) : Uuid.fromString(id.strip()), random);
+        if (Rehearsal.isRehearsal(image.cluster().clusterId())) {
+            RehearsalDirectories.bind(new NioLogStorage(), data, image);
+        }
+        return kept;
     }
 
     /// Empty for a new directory, and for a `metadata.log.dir` that is none of `log.dirs`.

@@ -9,6 +9,7 @@ import io.moldau.metadata.quorum.ratis.RecoveredDirectory;
 import io.moldau.metadata.quorum.ratis.SurvivingLog;
 import io.moldau.metadata.recovery.MetadataCopyFormat;
 import io.moldau.metadata.recovery.RecoverySource;
+import io.moldau.metadata.recovery.Rehearsal;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -50,6 +51,13 @@ public record Survivors(
             }
         }
         return found;
+    }
+
+    /// As they are once their directories belong to the [Rehearsal].
+    public Survivors forRehearsal() {
+        var converted = new LinkedHashMap<Path, MetadataPosition>();
+        positions.forEach((directory, seen) -> converted.put(directory, Rehearsal.of(seen)));
+        return new Survivors(sources.stream().map(Rehearsal::of).toList(), unreadable, converted, topicsOnDisk);
     }
 
     private void addDataDirectory(Path directory) throws IOException {

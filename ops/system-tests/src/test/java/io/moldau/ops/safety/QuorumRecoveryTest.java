@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.moldau.broker.TestNode;
 import io.moldau.common.hazard.Hazard;
+import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.recovery.MetadataCopyFormat;
 import io.moldau.ops.chaos.cluster.Volumes;
 import io.moldau.ops.cli.Tool;
@@ -20,12 +21,16 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// `moldau quorum recover` on nodes in this process. [QuorumRecoveryIT] has replicas, load and real processes.
 class QuorumRecoveryTest {
@@ -101,6 +106,84 @@ class QuorumRecoveryTest {
         }
     }
 
+    /// The settings of every node name both controllers, as if the rehearsal had the original's.
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRehearsalLeavesTheOriginalAlone(boolean onEmptyDirectory) throws Exception {
+        Path original = folder.resolve("original");
+        Path brokerData = folder.resolve("broker");
+        Path rehearsal = Files.createDirectory(folder.resolve("rehearsal"));
+        Path brokerCopy = Files.createDirectory(folder.resolve("broker-copy"));
+        var orders = new TopicPartition("orders", 0);
+        try (TestNode _ = controller(1, original);
+                TestNode broker = broker(brokerData)) {
+            succeed("topics create orders -b " + broker.bootstrapServers());
+            send(broker, "before");
+        }
+        Volumes.copy(brokerData, brokerCopy);
+        if (!onEmptyDirectory) {
+            Volumes.copy(original, rehearsal);
+        }
+        int id = onEmptyDirectory ? 2 : 1;
+        String recover = "quorum recover --data " + rehearsal + " --node-id " + id + " --confirm --from " + brokerCopy;
+        String convert = "quorum recover --rehearsal --log-dirs " + brokerCopy;
+
+        try (TestNode working = controller(1, original);
+                TestNode broker = broker(brokerData)) {
+            assertRefused(recover, "use --rehearsal");
+            assertRefused(convert + " " + brokerData + " --confirm", "is in use");
+            assertRefused(convert + " " + folder + " --confirm", "has no meta.properties");
+            assertRefused("quorum recover --log-dirs " + brokerCopy + " --confirm", "needs --rehearsal");
+            assertRefused("quorum recover --rehearsal --finish -b " + broker.bootstrapServers(), "needs --data");
+            assertThat(succeed(convert)).contains("Nothing was changed");
+            assertThat(brokerCopy.resolve("meta.properties")).content().doesNotContain("rehearsal");
+            for (int run = 0; run < 2; run++) {
+                assertThat(succeed(recover + " --rehearsal")).contains("This is a rehearsal");
+                succeed(convert + " --confirm");
+            }
+            assertRefused(recover, "one cluster only");
+
+            try (TestNode recovered = controller(
+                            id,
+                            rehearsal,
+                            "listeners",
+                            "CONTROLLER://" + controllers.get(2),
+                            "controller.quorum.bootstrap.servers",
+                            String.join(",", controllers.values()));
+                    TestNode copy = broker(brokerCopy)) {
+                send(copy, "rehearsed");
+                succeed("quorum recover --finish -b " + copy.bootstrapServers());
+                assertThat(TextClients.read(copy.bootstrapServers(), orders, 0))
+                        .containsExactly("k=before", "k=rehearsed");
+                MetadataImage rehearsed = copy.node().metadata().image();
+                assertThat(copy.node().clusterId()).startsWith("rehearsal-of-");
+                assertThat(rehearsed.history().recovery().formerControllers()).isEmpty();
+                assertThat(rehearsed.history().recovery().predecessors())
+                        .doesNotContain(
+                                working.node().metadata().image().cluster().incarnation());
+                assertThat(recovered.faults()).isEmpty();
+
+                succeed("topics create later -b " + broker.bootstrapServers());
+                send(broker, "after");
+                assertThat(TextClients.read(broker.bootstrapServers(), orders, 0))
+                        .containsExactly("k=before", "k=after");
+                assertThat(broker.node().metadata().image().cluster().controllers())
+                        .singleElement()
+                        .satisfies(it -> assertThat(controllers.get(1))
+                                .endsWith(":" + it.listeners().getFirst().port()));
+                assertThat(raises(working, Hazard.CONTROLLER_SUPERSEDED)).isFalse();
+                assertThat(working.faults()).isEmpty();
+                assertThat(broker.faults()).isEmpty();
+            }
+        }
+    }
+
+    private static void send(TestNode broker, String value) throws Exception {
+        try (var producer = TextClients.producer(broker.bootstrapServers(), Map.of())) {
+            producer.send(new ProducerRecord<>("orders", 0, "k", value)).get();
+        }
+    }
+
     @Test
     void rootDoesNotRecoverTheDirectoryOfAnotherUser() throws IOException {
         if (Files.getOwner(folder).getName().equals("root")) {
@@ -130,9 +213,8 @@ class QuorumRecoveryTest {
                 .retentionMs();
     }
 
-    private TestNode controller(int id, Path data) throws InterruptedException {
-        return TestNode.start(
-                data,
+    private TestNode controller(int id, Path data, String... more) throws InterruptedException {
+        var settings = new ArrayList<>(List.of(
                 "node.id",
                 Integer.toString(id),
                 "process.roles",
@@ -140,7 +222,9 @@ class QuorumRecoveryTest {
                 "moldau.topic.trash.ms",
                 "0",
                 "listeners",
-                "CONTROLLER://" + controllers.get(id));
+                "CONTROLLER://" + controllers.get(id)));
+        settings.addAll(List.of(more));
+        return TestNode.start(data, settings.toArray(String[]::new));
     }
 
     private TestNode broker(Path data) throws InterruptedException {
