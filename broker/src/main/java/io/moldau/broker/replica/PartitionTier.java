@@ -257,12 +257,8 @@ public record PartitionTier(Partition partition) {
         return partition.deferredElection != null;
     }
 
-    /// An elected replica that [#defersElection] leads once it has started again at the tier's end. Call until it does.
-    public void resumeElection() {
-        resumeElection(pointer(), partition.leaderEpoch());
-    }
-
-    /// The same at the end of a pointer that need not be committed, and only for the election of that epoch.
+    /// A replica that [#defersElection] in that epoch leads once it has started again at the end of the pointer,
+    /// which need not be committed. Call until it does.
     public void resumeElection(TierPointer tier, int leaderEpoch) {
         if (partition.deferredElection instanceof PartitionRegistration elected
                 && elected.leaderEpoch() == leaderEpoch) {

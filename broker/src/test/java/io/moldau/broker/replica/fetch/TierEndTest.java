@@ -101,7 +101,8 @@ class TierEndTest {
     private void electWithTierWhoseBatchesEndAt(long batchesEnd) {
         useTier(new TierPointer(1, 0, TIER_END, 0, 100, "manifest"), batchesEnd);
         elect();
-        broker.partition().tier().resumeElection();
+        var tier = broker.partition().tier();
+        tier.resumeElection(tier.pointer(), broker.partition().leaderEpoch());
         cluster.settle();
     }
 
