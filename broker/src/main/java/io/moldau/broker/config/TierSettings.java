@@ -29,4 +29,14 @@ public record TierSettings(
     public TierSettings keepingEverything() {
         return new TierSettings(enabled, copying, false, FOREVER, FOREVER, pointers);
     }
+
+    /// The store keeps everything, and local retention applies to what it has.
+    public TierSettings keepingUploads() {
+        return new TierSettings(enabled, copying, false, FOREVER, local, pointers);
+    }
+
+    /// Whether uploads let a replica hold less than the whole log.
+    public boolean limitsLocalLog() {
+        return enabled && copying && (local.retentionMs() >= 0 || local.retentionBytes() >= 0);
+    }
 }

@@ -88,7 +88,8 @@ public final class PartitionChangesPublisher implements MetadataPublisher {
     /// A change of a broker's own settings may reach every topic that does not override them.
     private Set<String> topicsWithOtherSettings(MetadataDelta delta, MetadataImage image) {
         Set<String> topics = new LinkedHashSet<>();
-        if (delta.base().keepsEverything() != image.keepsEverything()) {
+        if (delta.base().keepsEverything() != image.keepsEverything()
+                || delta.base().isRecoveryUnfinished() != image.isRecoveryUnfinished()) {
             image.topics().topics().forEach(topic -> topics.add(topic.name()));
         }
         if (delta.tiersChanged()) {

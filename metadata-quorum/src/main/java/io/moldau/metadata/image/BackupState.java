@@ -1,5 +1,6 @@
 package io.moldau.metadata.image;
 
+import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.record.BackupRecord;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.RestoreRecord;
@@ -50,6 +51,13 @@ public record BackupState(BackupRecord backup, RestoreRecord restore) {
             case REQUESTED, IMPORTING, LOADING -> true;
             default -> false;
         };
+    }
+
+    /// The broker that may upload to the partition's tier: the leader, or the first replica during a restore.
+    public int tierUploader(PartitionRegistration partition) {
+        return restore.getPhase() == RestoreRecord.Phase.LOADING && !partition.hasLeader()
+                ? partition.replicas().getFirst()
+                : partition.leader();
     }
 
     /// Whether old records and offsets must be kept whatever the settings say.

@@ -46,6 +46,7 @@ public final class ReplicaLoader {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaLoader.class);
     private static final long REPORT_MS = 1_000;
     private static final long MEMORY_WAIT_MS = 5;
+    private static final long UPLOAD_WAIT_MS = 50;
 
     private record Replica(TopicPartition name, SavedChain chain) {}
 
@@ -53,6 +54,7 @@ public final class ReplicaLoader {
     private final PartitionRegistry partitions;
     private final RestoreRecord state;
     private final Steps steps;
+    private final UploadWait uploads;
     private final List<Replica> replicas = new ArrayList<>();
 
     /// Outlives this loader. The check reads all pages of all chains, which a retry should not wait for again.
@@ -71,6 +73,7 @@ public final class ReplicaLoader {
         this.partitions = partitions;
         this.state = state;
         this.steps = context.steps();
+        this.uploads = new UploadWait(context);
     }
 
     /// Completes when the controller has the outcome, which may be a problem.
@@ -87,6 +90,7 @@ public final class ReplicaLoader {
         MetadataImage image = context.node().image();
         SavedCut cut = RestoreRun.read(context, state);
         stale = new StaleRestore(cut);
+        var others = new ArrayList<Replica>();
         for (SavedChain saved : cut.getChainsList()) {
             SavedChain chain = stale.toLoad(saved);
             TopicImage topic = image.topics().topic(MetadataRecords.uuid(chain.getTopicId()));
@@ -95,10 +99,19 @@ public final class ReplicaLoader {
                 throw Steps.passing("A topic of the backup is missing in the metadata.");
             }
             if (partition.replicas().contains(context.node().nodeId()) && !partition.hasLeader()) {
-                replicas.add(new Replica(new TopicPartition(topic.name(), chain.getPartition()), chain));
+                var replica = new Replica(new TopicPartition(topic.name(), chain.getPartition()), chain);
+                boolean isUploader = image.backups().tierUploader(partition)
+                        == context.node().nodeId();
+                (isUploader && isTiered(replica) ? replicas : others).add(replica);
                 totalOffsets += chain.getEndOffset() - chain.getStartOffset();
             }
         }
+        // Other brokers wait for these uploads, so no lane may wait for theirs first.
+        replicas.addAll(others);
+    }
+
+    private boolean isTiered(Replica replica) {
+        return partitions.online(replica.name()).settings().tier().limitsLocalLog();
     }
 
     /// Concurrent downloads share the link, and on a slow one all of them time out. So only a failure of a single
@@ -125,6 +138,9 @@ public final class ReplicaLoader {
     }
 
     private void measure(Replica replica, RestoreSpace space) throws StoreException {
+        if (isTiered(replica)) {
+            return;
+        }
         Partition partition = partitions.online(replica.name());
         SavedChain chain = replica.chain();
         long offset = Math.max(partition.logEndOffset(), chain.getStartOffset());
@@ -150,7 +166,7 @@ public final class ReplicaLoader {
                         pieces.addAll(context.store().pieces(prefix, chain, partition.logEndOffset(), _ -> true))))
                 .thenCompose(_ -> steps.each(
                         pieces,
-                        piece -> load(partition, term, chain, piece).thenCompose(_ -> {
+                        piece -> loadUnlessInTier(partition, term, chain, piece).thenCompose(_ -> {
                             reached.accept(piece.getEndOffset());
                             return claimReport() ? report(false, "").thenApply(_ -> true) : Steps.END;
                         })))
@@ -183,6 +199,35 @@ public final class ReplicaLoader {
                 firstFailure.compareAndSet(null, Steps.cause(failure));
             }
         });
+    }
+
+    /// What another replica has uploaded is not downloaded again, unless the tier cannot be read.
+    private CompletableFuture<Void> loadUnlessInTier(
+            Partition partition, FollowerTerm term, SavedChain chain, SavedRange piece) {
+        if (!partition.settings().tier().limitsLocalLog()) {
+            return load(partition, term, chain, piece);
+        }
+        return steps.repeat(() -> {
+                    if (partition.logEndOffset() < partition.tier().pointer().endOffset()) {
+                        return startAtTierEnd(partition, term);
+                    }
+                    return firstFailure.get() == null && uploads.isNeeded(partition)
+                            ? steps.pause(UPLOAD_WAIT_MS)
+                            : Steps.END;
+                })
+                .thenCompose(_ -> piece.getEndOffset() <= partition.logEndOffset()
+                        ? Steps.DONE
+                        : load(partition, term, chain, piece));
+    }
+
+    private CompletableFuture<Boolean> startAtTierEnd(Partition partition, FollowerTerm term) {
+        return change(partition, done -> partition.tier().startAtEnd(term, done))
+                .handle((_, failure) -> {
+                    if (failure != null) {
+                        LOG.warn("A restore loads records that the tier has reason=\"{}\"", Steps.describe(failure));
+                    }
+                    return false;
+                });
     }
 
     private CompletableFuture<Void> load(Partition partition, FollowerTerm term, SavedChain chain, SavedRange piece) {

@@ -198,7 +198,12 @@ public final class ReplicaComponent implements Component {
     public TopicSettings topicSettings(MetadataImage image, String topic) {
         TopicSettings settings = node.settings().topic(node.resolver(), topic, image.configs());
         settings = settings.with(TieredTopics.settings(node.resolver(), image, topic, settings.log()));
-        return image.keepsEverything() ? settings.keepingEverything() : settings;
+        if (!image.keepsEverything()) {
+            return settings;
+        }
+        // A restored history may be larger than the disks.
+        TopicSettings kept = settings.keepingEverything();
+        return image.isRecoveryUnfinished() ? kept : kept.with(settings.tier().keepingUploads());
     }
 
     /// The leaders whose connections broke.

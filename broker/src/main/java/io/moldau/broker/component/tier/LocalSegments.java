@@ -1,5 +1,6 @@
 package io.moldau.broker.component.tier;
 
+import io.moldau.broker.replica.Partition;
 import io.moldau.log.retention.RetentionPolicy;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentSet;
@@ -8,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// A replica's segments as retention sees them.
-final class LocalSegments {
+public final class LocalSegments {
     private record Seen(LogSegment segment, long endOffset, int sizeInBytes) implements RetentionPolicy.Segment {
         @Override
         public long newestMs() throws IOException {
@@ -42,6 +43,18 @@ final class LocalSegments {
             }
         }
         return seen;
+    }
+
+    /// How many segments local retention would delete if the tier had them. None of them has an open transaction.
+    public static int countExpired(Partition partition, long nowMs) throws IOException {
+        try (SegmentSet log = partition.log().pinSegments()) {
+            if (log == null) {
+                return 0;
+            }
+            RetentionPolicy policy = partition.settings().tier().local();
+            return policy.judge(after(log, log.localLogStartOffset()), -1, log.lastStableOffset(), nowMs)
+                    .deletable();
+        }
     }
 
     /// The offset below which the policy wants no segment, at most `limit`; -1 if it keeps all.

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The [TierLeader]s of a broker. A log can move to another directory, and so to another [TierTask], within a leader
@@ -48,8 +49,8 @@ final class TierLeaders {
     }
 
     /// Forgets the leaderships that have ended, and reports the partitions that keep failing.
-    synchronized void refresh(List<Partition> tiered) {
-        leaders.keySet().removeIf(it -> it.isRetired() || !it.isLeader());
+    synchronized void refresh(List<Partition> tiered, Predicate<Partition> uploads) {
+        leaders.keySet().removeIf(it -> it.isRetired() || !uploads.test(it));
         replicaFailures
                 .keySet()
                 .removeIf(it -> it.isRetired() || !it.settings().tier().enabled());

@@ -10,12 +10,14 @@ import io.moldau.broker.task.Task;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.hazard.Hazard;
+import io.moldau.log.LogView;
 import io.moldau.log.RemovalGate;
 import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.storage.StorageException;
 import io.moldau.log.store.StoreException;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TierPointer;
+import io.moldau.metadata.partition.PartitionRegistration;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -38,6 +40,9 @@ final class TierTask implements Task {
 
     /// The end of a turn wakes the next directory, so this only finds out that the one before has stalled.
     private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /// A restore waits for uploads, and nothing wakes this task when a segment is closed.
+    private static final long RESTORE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /// What the tasks of a broker have in common. All of it is thread-safe.
     record Shared(
@@ -114,7 +119,24 @@ final class TierTask implements Task {
         }
         turns.end(directory);
         long due = busy ? BUSY_NANOS : quota.waitNanos();
-        return due > 0 ? Math.min(due, intervalNanos) : intervalNanos;
+        long interval = isRestoring() ? Math.min(RESTORE_INTERVAL_NANOS, intervalNanos) : intervalNanos;
+        return due > 0 ? Math.min(due, interval) : interval;
+    }
+
+    private boolean isRestoring() {
+        return node.image().backups().isRestoring();
+    }
+
+    /// The pointer begins at the log start, which the restore has set by the time it closes a segment.
+    private boolean uploadsForRestore(Partition partition) {
+        MetadataImage image = node.image();
+        int index = partition.topicPartition().partition();
+        LogView log = partition.log().view();
+        return image.backups().isRestoring()
+                && image.topics().partition(partition.topicId(), index) instanceof PartitionRegistration registration
+                && image.backups().tierUploader(registration) == node.nodeId()
+                && (log.activeSegmentBaseOffset() > log.logStartOffset()
+                        || partition.settings().tier().pointers().containsKey(index));
     }
 
     private boolean awaitsTurn() {
@@ -147,7 +169,7 @@ final class TierTask implements Task {
         List<Partition> tiered = partitions.onlinePartitions().stream()
                 .filter(TierTask::isTiered)
                 .toList();
-        leaders.refresh(tiered);
+        leaders.refresh(tiered, it -> it.isLeader() || uploadsForRestore(it));
         boolean hasUpkeep = !image.tiers().removed().isEmpty() || upkeep.watchesTrash(image);
         if (tiered.isEmpty() && !hasUpkeep) {
             node.hazards().clear(Hazard.TIER_STORE_UNUSABLE, "");
@@ -181,7 +203,7 @@ final class TierTask implements Task {
         resumeElection(partition);
         // The epoch comes first: settings that are read later have every pointer of earlier leaders.
         int epoch = partition.leaderEpoch();
-        boolean leads = partition.checkLeader(epoch) == Errors.NONE;
+        boolean leads = partition.checkLeader(epoch) == Errors.NONE || uploadsForRestore(partition);
         TierSettings settings = partition.settings().tier();
         boolean expired = settings.enabled() && releaseLocal(partition, settings);
         if (leads) {
@@ -312,6 +334,10 @@ final class TierTask implements Task {
                     : expired;
             if (start > from) {
                 partition.log().advanceLogStartOffset(start);
+                if (isRestoring()) {
+                    // A restore writes too fast to wait for the next retention check.
+                    partition.log().deleteOldSegments(nowMs, gate);
+                }
             }
             if (start < expired) {
                 return false;

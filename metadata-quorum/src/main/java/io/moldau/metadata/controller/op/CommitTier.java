@@ -74,7 +74,8 @@ public final class CommitTier {
         if (partition == null) {
             throw new ApiException(Errors.UNKNOWN_TOPIC_ID);
         }
-        if (partition.leader() != request.getBrokerId() || partition.leaderEpoch() != request.getLeaderEpoch()) {
+        if (image.backups().tierUploader(partition) != request.getBrokerId()
+                || partition.leaderEpoch() != request.getLeaderEpoch()) {
             throw new ApiException(
                     Errors.NOT_LEADER_OR_FOLLOWER,
                     "Broker " + request.getBrokerId() + " does not lead in epoch " + partition.leaderEpoch() + ".");

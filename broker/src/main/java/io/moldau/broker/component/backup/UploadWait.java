@@ -1,0 +1,48 @@
+package io.moldau.broker.component.backup;
+
+import io.moldau.broker.component.tier.LocalSegments;
+import io.moldau.broker.config.StoreKeys;
+import io.moldau.broker.replica.Partition;
+import io.moldau.common.hazard.Hazard;
+import io.moldau.metadata.image.TiersImage;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/// Slows the restore of tiered partitions to the rate of their uploads, so that a history can be larger than the disks.
+/// A restore does not depend on the tier: while uploads fail, it continues as far as the disk allows. Thread-safe.
+final class UploadWait {
+    /// One is uploaded while the next is loaded.
+    private static final int MAX_EXPIRED_SEGMENTS = 2;
+
+    /// For so many of the store's timeouts without a commit, an upload may still be in progress.
+    private static final int MAX_TIMEOUTS = 4;
+
+    private final BackupContext context;
+    private @Nullable TiersImage seen;
+    private long seenMs;
+
+    UploadWait(BackupContext context) {
+        this.context = context;
+    }
+
+    boolean isNeeded(Partition partition) {
+        try {
+            return LocalSegments.countExpired(partition, context.nowMs()) > MAX_EXPIRED_SEGMENTS && uploadsProgress();
+        } catch (IOException e) {
+            throw Steps.passing("Cannot read " + partition.topicPartition() + ": " + e.getMessage());
+        }
+    }
+
+    /// Any commit counts, because this partition's uploader may be busy with others.
+    @SuppressWarnings("ReferenceEquality") // An image that has not changed is the same object.
+    private synchronized boolean uploadsProgress() {
+        TiersImage tiers = context.node().image().tiers();
+        if (tiers != seen) {
+            seen = tiers;
+            seenMs = context.monotonicMs();
+        }
+        long timeoutMs = context.node().config().get(StoreKeys.TIMEOUT_MS);
+        return (context.monotonicMs() - seenMs) / MAX_TIMEOUTS < timeoutMs
+                && context.node().hazards().count(Hazard.TIER_STORE_UNUSABLE) == 0;
+    }
+}

@@ -1,0 +1,182 @@
+package io.moldau.ops.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.broker.Node;
+import io.moldau.broker.NodeServices;
+import io.moldau.broker.config.NodeConfig;
+import io.moldau.common.FaultHandler;
+import io.moldau.ops.node.NodeProcess;
+import io.moldau.ops.node.Ran;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Each test begins with a cut of two tiered partitions of 30 MB, in which every third transaction is aborted.
+@RunsIn({Part.CI, Part.BACKUP})
+class TieredRestoreIT {
+    private static final int PARTITIONS = 2;
+    private static final int RECORDS = 300;
+    private static final int TRANSACTION_RECORDS = 15;
+    private static final String VALUE = "x".repeat(100_000);
+
+    /// A piece of the backup, and the segments that may wait for their upload.
+    private static final long MAX_LOCAL_BYTES = 13 << 20;
+
+    @TempDir
+    private Path folder;
+
+    private final String servers = "127.0.0.1:" + NodeProcess.freePort();
+    private final List<Node> nodes = new ArrayList<>();
+
+    @BeforeEach
+    void backUp() throws Exception {
+        start("original", 1, Map.of());
+        moldau("topics create archive --partitions " + PARTITIONS + " --config remote.storage.enable=true"
+                        + " --config segment.bytes=1048576 --config local.retention.bytes=1")
+                .succeeded();
+        try (var producer = new KafkaProducer<>(
+                Map.<String, Object>of("bootstrap.servers", servers, "transactional.id", "writer"),
+                new StringSerializer(),
+                new StringSerializer())) {
+            producer.initTransactions();
+            for (int first = 0; first < RECORDS; first += TRANSACTION_RECORDS) {
+                producer.beginTransaction();
+                for (int i = 0; i < TRANSACTION_RECORDS * PARTITIONS; i++) {
+                    String key = Integer.toString(first + i / PARTITIONS);
+                    var _ = producer.send(new ProducerRecord<>("archive", i % PARTITIONS, key, VALUE));
+                }
+                producer.flush();
+                if (isCommitted(first)) {
+                    producer.commitTransaction();
+                } else {
+                    producer.abortTransaction();
+                }
+            }
+        }
+        assertAllCommittedRecordsAreRead();
+        moldau("backup create").succeeded();
+        stop();
+    }
+
+    @AfterEach
+    void stop() {
+        nodes.reversed().forEach(Node::close);
+        nodes.clear();
+    }
+
+    @Test
+    void noReplicaHoldsTheWholeHistory() throws Exception {
+        start("restored", 2, Map.of());
+
+        moldau("backup restore --replicas 2").succeeded();
+
+        for (int id = 1; id <= 2; id++) {
+            for (int partition = 0; partition < PARTITIONS; partition++) {
+                assertThat(localBytes(id, partition)).isLessThan(MAX_LOCAL_BYTES);
+            }
+        }
+        assertAllCommittedRecordsAreRead();
+        // The partitions have different uploaders, so one of them fails over to a replica that uploaded nothing.
+        nodes.removeLast().close();
+        assertAllCommittedRecordsAreRead();
+    }
+
+    @Test
+    void aRestoreDoesNotNeedTheTiersStore() throws Exception {
+        Path file = Files.createFile(folder.resolve("no-directory"));
+        start("restored", 1, Map.of("moldau.store.url", "file:" + file, "moldau.store.timeout.ms", "1000"));
+
+        moldau("backup restore").succeeded();
+
+        assertThat(localBytes(1, 0)).isGreaterThan((long) RECORDS * VALUE.length());
+        assertAllCommittedRecordsAreRead();
+    }
+
+    private static boolean isCommitted(int key) {
+        return key / TRANSACTION_RECORDS % 3 != 0;
+    }
+
+    private void assertAllCommittedRecordsAreRead() {
+        Map<String, Object> settings = Map.of("bootstrap.servers", servers, "isolation.level", "read_committed");
+        List<Integer> committed = IntStream.range(0, RECORDS)
+                .filter(TieredRestoreIT::isCommitted)
+                .boxed()
+                .toList();
+        for (int index = 0; index < PARTITIONS; index++) {
+            try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+                consumer.assign(List.of(new TopicPartition("archive", index)));
+                consumer.seekToBeginning(List.of());
+                var keys = new ArrayList<Integer>();
+                while (!keys.contains(RECORDS - 1)) {
+                    consumer.poll(Duration.ofMillis(50)).forEach(record -> keys.add(Integer.valueOf(record.key())));
+                }
+                assertThat(keys).isEqualTo(committed);
+            }
+        }
+    }
+
+    private long localBytes(int nodeId, int partition) throws IOException {
+        try (Stream<Path> files = Files.list(folder.resolve("restored-" + nodeId + "/archive-" + partition))) {
+            return files.filter(file -> file.toString().endsWith(".log"))
+                    .mapToLong(file -> file.toFile().length())
+                    .sum();
+        }
+    }
+
+    private Ran moldau(String command) throws Exception {
+        return Ran.command((command + " -b " + servers).split(" "));
+    }
+
+    /// The first node is the controller too.
+    private void start(String name, int count, Map<String, String> more) throws Exception {
+        String controller = "127.0.0.1:" + NodeProcess.freePort();
+        for (int id = 1; id <= count; id++) {
+            var settings = new HashMap<>(Map.of(
+                    "node.id",
+                    Integer.toString(id),
+                    "process.roles",
+                    id == 1 ? "broker,controller" : "broker",
+                    "controller.quorum.voters",
+                    "1@" + controller,
+                    "log.dirs",
+                    folder.resolve(name + "-" + id).toString(),
+                    "transaction.state.log.num.partitions",
+                    "1",
+                    "remote.log.storage.system.enable",
+                    "true",
+                    "moldau.store.url",
+                    "file:" + folder.resolve("tier"),
+                    "moldau.backup.url",
+                    "file:" + folder.resolve("backups")));
+            settings.put(
+                    "listeners",
+                    id == 1
+                            ? "PLAINTEXT://" + servers + ",CONTROLLER://" + controller
+                            : "PLAINTEXT://127.0.0.1:" + NodeProcess.freePort());
+            settings.putAll(more);
+            nodes.add(Node.start(
+                    NodeConfig.fromProperties(settings), NodeServices.real().withFaults(new FaultHandler.Recording())));
+            nodes.getLast().awaitReady(Duration.ofSeconds(60));
+        }
+    }
+}
