@@ -247,20 +247,7 @@ public final class NioLogStorage implements LogStorage {
 
     @Override
     public void readFromDevice(Path path) throws IOException {
-        long block;
-        FileChannel channel;
-        try {
-            block = Files.getFileStore(path).getBlockSize();
-            channel = FileChannel.open(path, StandardOpenOption.READ, ExtendedOpenOption.DIRECT);
-        } catch (IOException | UnsupportedOperationException _) {
-            // Not every file system has direct I/O. Any other cause fails this read too.
-            readAll(path);
-            return;
-        }
-        try (channel;
-                var arena = Arena.ofConfined()) {
-            channel.read(arena.allocate(block, block).asByteBuffer(), 0);
-        }
+        checksumOnDevice(path, 0, 1);
     }
 
     @Override
@@ -271,6 +258,7 @@ public final class NioLogStorage implements LogStorage {
             block = Files.getFileStore(path).getBlockSize();
             channel = FileChannel.open(path, StandardOpenOption.READ, ExtendedOpenOption.DIRECT);
         } catch (IOException | UnsupportedOperationException _) {
+            // Not every file system has direct I/O. Any other cause fails this read too.
             return LogStorage.super.checksumOnDevice(path, position, length);
         }
         int skipped = (int) (position % block);
