@@ -1,5 +1,6 @@
 package io.moldau.metadata.quorum.ratis;
 
+import io.moldau.metadata.quorum.QuorumListener;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.protocol.ClientId;
@@ -11,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /// This node in its Raft group: its ids, and the parts of Ratis that run while it is a voter.
 ///
-/// Written by [RatisQuorum] alone. Any thread may read; a part can go at any time, so it is read once and then
-/// used.
+/// Written by [RatisQuorum], its [VoterRole] and its [RatisLifecycle] alone. Any thread may read; a part can go at
+/// any time, so it is read once and then used.
 final class RaftMember {
 
     final RaftGroupId groupId;
@@ -32,6 +33,11 @@ final class RaftMember {
 
     volatile RaftServer.@Nullable Division division;
     volatile @Nullable RatisStateMachine stateMachine;
+    /// Null before the start.
+    volatile @Nullable QuorumListener listener;
+    /// The quorum's start has returned, so the maintenance thread may open and close the log.
+    volatile boolean started;
+
     volatile boolean closing;
     /// Ratis is stopped until the disk has space ([FullDiskPause]). The division stays, for its voters and term.
     volatile boolean paused;
