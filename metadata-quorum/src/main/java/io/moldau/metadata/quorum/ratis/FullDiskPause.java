@@ -10,8 +10,11 @@ import java.util.function.LongSupplier;
 /// write, so it is stopped, and started when there is space. Owned by the quorum's maintenance thread.
 final class FullDiskPause {
 
-    /// Ratis preallocates 1 MiB of the log at a time.
-    static final long NEEDED_BYTES = 2 << 20;
+    /// With less free space, a failure without a known cause counts as a full disk.
+    private static final long LOW_BYTES = 2 << 20;
+
+    /// Ratis preallocates 1 MiB of the log at a time. The last part of the default reserve, 2 MiB, must be enough.
+    static final long RETRY_BYTES = 3 << 19;
 
     /// A quota, or one large entry, can make writes fail although there seems to be space.
     static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -28,7 +31,7 @@ final class FullDiskPause {
     }
 
     boolean lacksSpace() {
-        return usableBytes.getAsLong() < NEEDED_BYTES;
+        return usableBytes.getAsLong() < LOW_BYTES;
     }
 
     void writeFailed(long nowNanos) {
@@ -38,12 +41,13 @@ final class FullDiskPause {
                 subject(),
                 "The disk of the metadata log is full, so this controller neither votes nor stores metadata changes."
                         + " Free disk space in " + directory + ": it then continues by itself, and nothing that was"
-                        + " acknowledged is lost. Keep the other controllers running. If this is the only one, a restart"
-                        + " releases its last reserve, so that topics can be deleted.");
+                        + " acknowledged is lost. Keep the other controllers running. If this is the only one, do not restart"
+                        + " it: no broker can start without a quorum. To gain the space for deleting topics, remove"
+                        + " the file .moldau-reserve-last from each data directory on that disk.");
     }
 
     boolean isRetryDue(long nowNanos) {
-        return nowNanos - failedNanos >= RETRY_NANOS && !lacksSpace();
+        return nowNanos - failedNanos >= RETRY_NANOS && usableBytes.getAsLong() >= RETRY_BYTES;
     }
 
     void ended() {

@@ -350,6 +350,11 @@ public final class QuorumDirectory {
         }
     }
 
+    /// Whether Ratis has ever started on this directory.
+    synchronized boolean wasOpened() {
+        return opened;
+    }
+
     CommitMark commitMark() {
         return new CommitMark(path.resolve("commit.mark"), directoryId, mountId);
     }

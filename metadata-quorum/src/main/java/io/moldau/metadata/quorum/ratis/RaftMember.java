@@ -41,6 +41,8 @@ final class RaftMember {
     volatile boolean closing;
     /// Ratis is stopped until the disk has space ([FullDiskPause]). The division stays, for its voters and term.
     volatile boolean paused;
+    /// The pause began before Ratis ran, so there is no division that would show this node to be a voter.
+    volatile boolean pausedUnopened;
 
     RaftMember(RaftGroupId groupId, RaftPeerId selfId) {
         this.groupId = groupId;

@@ -149,6 +149,20 @@ final class RatisLifecycle {
 
     // ---- Starting.
 
+    /// As [#open], but pauses on a full disk. A new log cannot: only a start removes a half-made one.
+    void openOrPause() throws IOException {
+        boolean exists = directory.wasOpened();
+        try {
+            open();
+        } catch (IOException e) {
+            if (!exists || !FullDisk.isCauseOf(e)) {
+                throw e;
+            }
+            member.pausedUnopened = true;
+            pauseAfterFailedOpening(null);
+        }
+    }
+
     /// Checks the files and starts Ratis.
     void open() throws IOException {
         opened = true;
@@ -372,7 +386,8 @@ final class RatisLifecycle {
         appends.abandon();
     }
 
-    void resumeIfDue(RaftServer.Division stopped) {
+    void resumeIfDue() {
+        RaftServer.Division stopped = member.division;
         if (!fullDisk.isRetryDue(time.nanoseconds())) {
             return;
         }
@@ -385,15 +400,21 @@ final class RatisLifecycle {
             if (!FullDisk.isCauseOf(e)) {
                 faults.handle("opening the metadata log", e);
             }
-            pause();
-            member.paused = true;
-            member.division = stopped;
-            fullDisk.writeFailed(time.nanoseconds());
+            pauseAfterFailedOpening(stopped);
         }
+    }
+
+    /// @param stopped the division that last ran; the one that failed may not have read its voters
+    private void pauseAfterFailedOpening(RaftServer.@Nullable Division stopped) {
+        pause();
+        member.paused = true;
+        member.division = stopped;
+        fullDisk.writeFailed(time.nanoseconds());
     }
 
     void endPause() {
         member.paused = false;
+        member.pausedUnopened = false;
         fullDisk.ended();
     }
 

@@ -381,7 +381,7 @@ public final class RatisQuorum implements MetadataQuorum {
 
     /// Whether this controller follows the log by fetching it, because it is no voter.
     public boolean isObserver() {
-        return !member.isVoter();
+        return !member.isVoter() && !member.pausedUnopened;
     }
 
     /// What an observer learned from those it fetches from.
@@ -476,11 +476,11 @@ public final class RatisQuorum implements MetadataQuorum {
         }
         RaftServer.Division own = member.division;
         RatisStateMachine machine = member.stateMachine;
-        if (own == null || machine == null || member.closing) {
+        if (member.paused && !member.closing) {
+            lifecycle.resumeIfDue();
             return;
         }
-        if (member.paused) {
-            lifecycle.resumeIfDue(own);
+        if (own == null || machine == null || member.closing) {
             return;
         }
         LifeCycle.State state = own.getInfo().getLifeCycleState();

@@ -132,7 +132,7 @@ final class VoterRole implements RatisLifecycle.Owner {
             if (admission.isRecovering() && parts.fixedVoters().isEmpty()) {
                 expectLeader();
             }
-            lifecycle.open();
+            lifecycle.openOrPause();
         }
     }
 
@@ -195,7 +195,7 @@ final class VoterRole implements RatisLifecycle.Owner {
             LOG.info("other voters count on this controller, so it opens its log: {}", member.selfId);
             expectLeader();
             try {
-                lifecycle.open();
+                lifecycle.openOrPause();
             } catch (IOException e) {
                 faults.handle("opening the metadata log", e);
             }
@@ -364,7 +364,7 @@ final class VoterRole implements RatisLifecycle.Owner {
                 removal = unconfirmed.reportedAt(time.nanoseconds());
             } else if (unconfirmed.hasExpired(time.nanoseconds())) {
                 LOG.info("No leader confirms this voter's removal, so it opens its log again voter={}", member.selfId);
-                lifecycle.open();
+                lifecycle.openOrPause();
             }
         } catch (IOException e) {
             faults.handle("opening the metadata log", e);
@@ -373,7 +373,8 @@ final class VoterRole implements RatisLifecycle.Owner {
 
     @Override
     public void divisionClosed() {
-        if (member.closing || member.paused || member.division == null) {
+        // A start that fails may still pause. After one that succeeds, the first tick finds the closed division.
+        if (!member.started || member.closing || member.paused || member.division == null) {
             return;
         }
         if (config.fixed()) {

@@ -8,12 +8,15 @@ import io.moldau.common.hazard.Hazards;
 import io.moldau.metadata.quorum.ratis.OperatedQuorum.Member;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.server.RaftServer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,7 +28,7 @@ class FullDiskPauseTest {
 
     @Test
     void theLogIsOpenedAgainAfterADelayAndOnlyWithSpace() {
-        var usable = new AtomicLong(FullDiskPause.NEEDED_BYTES);
+        var usable = new AtomicLong(FullDiskPause.RETRY_BYTES);
         var pause = new FullDiskPause(new Hazards(), root, usable::get);
         pause.writeFailed(0);
 
@@ -84,6 +87,42 @@ class FullDiskPauseTest {
                 quorum.start(List.of(full.id));
             }
             quorum.write("after a restart");
+            assertThat(quorum.faults.faults()).isEmpty();
+        }
+    }
+
+    /// The check of the files writes `log.mark`.
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    @EnabledOnOs(OS.LINUX)
+    @RunsIn(Part.CI)
+    void aVoterThatStartsWithoutSpacePauses(boolean dynamic) throws Exception {
+        try (var quorum =
+                new OperatedQuorum(root).foundAt(MoldauVersion.LEVEL_2).founded()) {
+            if (dynamic) {
+                quorum.convertToDynamic();
+            }
+            quorum.stop(List.of(1));
+            Files.delete(quorum.directory(1).resolve("log.mark"));
+            Path full = Files.createSymbolicLink(quorum.directory(1).resolve("log.mark.tmp"), Path.of("/dev/full"));
+            if (dynamic) {
+                quorum.startDynamic(1);
+            } else {
+                quorum.start(List.of(1));
+            }
+            Member paused = quorum.member(1);
+
+            assertThat(isPaused(paused)).isTrue();
+            assertThat(paused.hazards.awaitsOperator()).isTrue();
+            assertThat(paused.quorum.state().leaderId()).isEqualTo(-1);
+            assertThat(paused.quorum.isObserver()).isFalse();
+            assertThat(paused.quorum.hasStartEnded()).isTrue();
+            quorum.write("without");
+
+            Files.deleteIfExists(full);
+            quorum.awaitEverywhere("without");
+            quorum.stop(List.of(2));
+            quorum.write("needs its vote");
             assertThat(quorum.faults.faults()).isEmpty();
         }
     }

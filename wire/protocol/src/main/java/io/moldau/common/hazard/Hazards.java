@@ -105,6 +105,7 @@ public final class Hazards {
                         Hazard.QUORUM_NOT_FOUNDED,
                         Hazard.VOTER_RECOVERING,
                         Hazard.NO_QUORUM,
+                        Hazard.METADATA_DISK_STALLED,
                         Hazard.CONTROLLER_SUPERSEDED,
                         Hazard.VOTERS_MISMATCH)
                 .anyMatch(kind -> count(kind) > 0);
