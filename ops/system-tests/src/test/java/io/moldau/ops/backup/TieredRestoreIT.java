@@ -10,7 +10,6 @@ import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.node.Ran;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,8 +17,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -135,12 +134,11 @@ class TieredRestoreIT {
         }
     }
 
-    private long localBytes(int nodeId, int partition) throws IOException {
-        try (Stream<Path> files = Files.list(folder.resolve("restored-" + nodeId + "/archive-" + partition))) {
-            return files.filter(file -> file.toString().endsWith(".log"))
-                    .mapToLong(file -> file.toFile().length())
-                    .sum();
-        }
+    private long localBytes(int nodeId, int partition) {
+        return Objects.requireNonNull(
+                        nodes.get(nodeId - 1).logDirs().get(new io.moldau.common.TopicPartition("archive", partition)))
+                .view()
+                .sizeInBytes();
     }
 
     private Ran moldau(String command) throws Exception {
