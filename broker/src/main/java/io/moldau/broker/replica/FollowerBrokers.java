@@ -2,6 +2,7 @@ package io.moldau.broker.replica;
 
 import io.moldau.common.MoldauVersion;
 import io.moldau.common.TopicPartition;
+import io.moldau.common.Uuid;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.partition.PartitionRegistration;
@@ -66,9 +67,12 @@ public record FollowerBrokers(Supplier<MetadataImage> image) implements LeaderSt
                         ? AbsentFollowers.LONG_DELAY_NANOS
                         : AbsentFollowers.SHORT_DELAY_NANOS;
             }
-            return now.cluster().hasOnlineDirectory(brokerId, registration.directory(brokerId))
-                    ? AbsentFollowers.NEVER
-                    : AbsentFollowers.SHORT_DELAY_NANOS;
+            Uuid directory = registration.directory(brokerId);
+            if (!now.cluster().hasOnlineDirectory(brokerId, directory)) {
+                return AbsentFollowers.SHORT_DELAY_NANOS;
+            }
+            // A directory that hangs is reported as full. A follower that still fetches is not listed.
+            return broker.hasRoom(directory) ? AbsentFollowers.NEVER : AbsentFollowers.LONG_DELAY_NANOS;
         }
 
         @Override

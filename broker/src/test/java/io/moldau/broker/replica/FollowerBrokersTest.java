@@ -1,0 +1,54 @@
+package io.moldau.broker.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.common.MoldauVersion;
+import io.moldau.common.TopicPartition;
+import io.moldau.common.Uuid;
+import io.moldau.metadata.controller.TestImages;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.record.BrokerRegistrationChangeRecord;
+import io.moldau.metadata.record.FeatureLevelRecord;
+import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.metadata.record.PartitionRecord;
+import io.moldau.metadata.record.TopicRecord;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class FollowerBrokersTest {
+
+    /// Its log cannot be read for a report, so an election would wait for it as long as it hangs.
+    @Test
+    void aFollowerWhoseDirectoryHangsIsListedAsAbsent() {
+        var id = MetadataRecords.id(new Uuid(70, 70));
+        MetadataImage image = TestImages.apply(
+                TestImages.withBrokers(3),
+                List.of(
+                        MetadataRecords.of(FeatureLevelRecord.newBuilder()
+                                .setName(MoldauVersion.FEATURE)
+                                .setLevel(MoldauVersion.LEVEL_12.level())
+                                .build()),
+                        MetadataRecords.of(TopicRecord.newBuilder()
+                                .setName("t")
+                                .setTopicId(id)
+                                .build()),
+                        MetadataRecords.of(PartitionRecord.newBuilder()
+                                .setTopicId(id)
+                                .addAllReplicas(List.of(0, 1, 2))
+                                .addIsr(0)
+                                .addAllDirectories(
+                                        MetadataRecords.ids(List.of(new Uuid(60, 0), new Uuid(60, 1), new Uuid(60, 2))))
+                                .build()),
+                        MetadataRecords.of(BrokerRegistrationChangeRecord.newBuilder()
+                                .setBrokerId(1)
+                                .setBrokerEpoch(101)
+                                .setReplaceFullLogDirs(true)
+                                .addFullLogDirs(MetadataRecords.id(new Uuid(60, 1)))
+                                .build())));
+
+        LeaderState.Eligibility followers = new FollowerBrokers(() -> image).of(new TopicPartition("t", 0));
+
+        assertThat(followers.absenceDelayNanos(1)).isEqualTo(AbsentFollowers.LONG_DELAY_NANOS);
+        assertThat(followers.absenceDelayNanos(2)).isEqualTo(AbsentFollowers.NEVER);
+    }
+}
