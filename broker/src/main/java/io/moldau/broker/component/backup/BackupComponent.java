@@ -121,6 +121,9 @@ public final class BackupComponent implements Component, MetadataPublisher {
                 .ifPresentOrElse(
                         text -> node.hazards().raise(Hazard.BACKUP_STALLED, "", text),
                         () -> node.hazards().clear(Hazard.BACKUP_STALLED, ""));
+        if (!context.isInCharge()) {
+            node.hazards().clear(Hazard.BACKUP_STALLED, BackupRun.SHARED_SOURCE);
+        }
     }
 
     private void look() {

@@ -10,6 +10,8 @@ import io.moldau.broker.component.backup.PartitionFaults.Stage;
 import io.moldau.broker.config.ClusterKeys;
 import io.moldau.common.ApiException;
 import io.moldau.common.MoldauVersion;
+import io.moldau.common.hazard.Hazard;
+import io.moldau.common.hazard.Hazards;
 import io.moldau.log.store.StoreException;
 import io.moldau.metadata.controller.op.BackupCalls;
 import io.moldau.metadata.image.MetadataImage;
@@ -22,7 +24,6 @@ import io.moldau.metadata.record.BackupRecord;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +45,9 @@ public final class BackupRun {
     private static final long CHECKPOINT_MS = 30_000;
     private static final long RETRY_MS = 500;
 
+    /// The subject of the hazard for another cluster's cut.
+    static final String SHARED_SOURCE = "shared source";
+
     /// Attempts in a row that upload nothing.
     private static final int MAX_IDLE_ATTEMPTS = 20;
 
@@ -59,6 +63,7 @@ public final class BackupRun {
     /// As the run found it.
     private final BackupRecord state;
 
+    private final OwnCuts own;
     private final CutName checkpoint;
     private final Map<Key, SavedChain> chains = new LinkedHashMap<>();
     private final PartitionFaults faults;
@@ -91,6 +96,7 @@ public final class BackupRun {
         this.steps = context.steps();
         MetadataImage image = context.node().image();
         this.state = image.backups().backup();
+        this.own = new OwnCuts(image.history(), state);
         this.problem = state.getProblem();
         this.ticket = state.getRequested();
         this.faults = new PartitionFaults(
@@ -99,7 +105,7 @@ public final class BackupRun {
         this.checkpoint = new CutName(
                 image.cluster().incarnation().toString(),
                 context.nowMs(),
-                HexFormat.of().toHexDigits(context.node().platform().random().nextLong()));
+                own.newRun(context.node().platform().random()));
     }
 
     /// Completes when the controller has the outcome.
@@ -164,7 +170,7 @@ public final class BackupRun {
         });
     }
 
-    /// Continues the newest cut or checkpoint. See [BackupPruning] for the order.
+    /// Continues this cluster's newest cut or checkpoint. See [BackupPruning] for the order.
     private void begin() throws StoreException {
         if (begun) {
             // Attempts that fail quickly never reach their upkeep.
@@ -174,11 +180,17 @@ public final class BackupRun {
         BackupStore store = context.store();
         store.delete(BackupStore.RUNNING, checkpoint);
         chains.clear();
-        CutName cut = store.newest(BackupStore.CUTS, source());
-        requireLastCut(cut);
+        CutName newestCut = store.newest(BackupStore.CUTS, source());
+        requireLastCut(newestCut);
         writeLineage();
-        newestCutMs = cut == null ? 0 : cut.timeMs();
-        CutName running = store.newest(BackupStore.RUNNING, source());
+        newestCutMs = newestCut == null ? 0 : newestCut.timeMs();
+        Hazards hazards = context.node().hazards();
+        own.hazard(newestCut)
+                .ifPresentOrElse(
+                        text -> hazards.raise(Hazard.BACKUP_STALLED, SHARED_SOURCE, text),
+                        () -> hazards.clear(Hazard.BACKUP_STALLED, SHARED_SOURCE));
+        CutName cut = newestCut == null || own.contains(newestCut) ? newestCut : newestOwn(BackupStore.CUTS);
+        CutName running = newestOwn(BackupStore.RUNNING);
         boolean resumes = running != null && (cut == null || running.timeMs() > cut.timeMs());
         String area = resumes ? BackupStore.RUNNING : BackupStore.CUTS;
         CutName name = resumes ? running : cut;
@@ -197,13 +209,20 @@ public final class BackupRun {
         begun = true;
     }
 
+    private @Nullable CutName newestOwn(String area) throws StoreException {
+        return context.store().names(area, source() + "/").stream()
+                .filter(own::contains)
+                .findFirst()
+                .orElse(null);
+    }
+
     /// A corrupt cut must not cost a stale partition the copy that older ones have.
     private void findLastCopies(@Nullable CutName newest, @Nullable SavedCut content) throws StoreException {
         lastIntact = content == null ? null : newest;
         SavedCut intact = content;
         if (newest != null && content == null && faults.allowsStale()) {
             for (CutName older : context.store().names(BackupStore.CUTS, source() + "/")) {
-                intact = older.equals(newest) ? null : readIntact(BackupStore.CUTS, older);
+                intact = older.timeMs() >= newest.timeMs() ? null : readIntact(BackupStore.CUTS, older);
                 if (intact != null) {
                     lastIntact = older;
                     break;

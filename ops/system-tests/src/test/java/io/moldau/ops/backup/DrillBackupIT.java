@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @RunsIn({Part.CI, Part.BACKUP})
 class DrillBackupIT {
     private static final Duration WAIT = Duration.ofSeconds(60);
+    private static final String SEGMENT = "orders-0/00000000000000000000.log";
 
     @TempDir
     private Path folder;
@@ -37,6 +39,20 @@ class DrillBackupIT {
     private record Site(AdministeredNode node, String servers, Path config) {
         String source() {
             return node.node().metadata().image().cluster().incarnation().toString();
+        }
+
+        void send(String value) throws Exception {
+            try (var producer = new KafkaProducer<>(
+                    Map.<String, Object>of("bootstrap.servers", servers),
+                    new StringSerializer(),
+                    new StringSerializer())) {
+                producer.send(new ProducerRecord<>("orders", value)).get();
+            }
+        }
+
+        String doctor() throws Exception {
+            return Ran.command("doctor", "-b", servers, "--node", Objects.requireNonNull(node.adminUrl()))
+                    .output();
         }
 
         void backup(String command) throws Exception {
@@ -62,23 +78,8 @@ class DrillBackupIT {
 
     @Test
     void theJobOfASnapshotCopyKeepsProductionsLastCut() throws Exception {
-        drill.node().close();
-        production.node().close();
-        try (Stream<Path> files = Files.walk(folder.resolve("production"))) {
-            for (Path file : files.toList()) {
-                Files.copy(
-                        file,
-                        folder.resolve("copy")
-                                .resolve(folder.resolve("production").relativize(file)));
-            }
-        }
-        production = start("production");
-        try (var producer = new KafkaProducer<>(
-                Map.<String, Object>of("bootstrap.servers", production.servers()),
-                new StringSerializer(),
-                new StringSerializer())) {
-            producer.send(new ProducerRecord<>("orders", "only in production")).get();
-        }
+        snapshotProduction();
+        production.send("only in production");
         production.backup("create");
         Path last;
         try (Stream<Path> cuts = Files.list(folder.resolve("store/cuts").resolve(production.source()))) {
@@ -96,6 +97,43 @@ class DrillBackupIT {
 
         prune(0, "--url", url(), "--source", production.source()).succeeded();
         assertThat(last).doesNotExist();
+    }
+
+    /// Both clusters have restarted once, so they write different records in the same leader epoch.
+    @Test
+    void productionDoesNotContinueTheChainOfASnapshotCopy() throws Exception {
+        snapshotProduction();
+        drill = start("copy");
+        drill.send("of the copy");
+        drill.backup("create");
+        production.send("of production");
+        production.send("later");
+
+        production.backup("create");
+
+        assertThat(production.doctor()).contains("backup_stalled", "a copy of this cluster");
+        drill.node().close();
+        drill = start("restored");
+        Ran.command("backup", "restore", "--source", production.source(), "-b", drill.servers())
+                .succeeded();
+        assertThat(folder.resolve("restored").resolve(SEGMENT))
+                .hasSameBinaryContentAs(folder.resolve("production").resolve(SEGMENT));
+        production.backup("create");
+        assertThat(production.doctor()).doesNotContain("backup_stalled");
+    }
+
+    private void snapshotProduction() throws Exception {
+        drill.node().close();
+        production.node().close();
+        try (Stream<Path> files = Files.walk(folder.resolve("production"))) {
+            for (Path file : files.toList()) {
+                Files.copy(
+                        file,
+                        folder.resolve("copy")
+                                .resolve(folder.resolve("production").relativize(file)));
+            }
+        }
+        production = start("production");
     }
 
     private static Ran prune(int days, String... options) throws Exception {

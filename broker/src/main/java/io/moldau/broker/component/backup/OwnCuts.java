@@ -1,0 +1,50 @@
+package io.moldau.broker.component.backup;
+
+import io.moldau.broker.backup.CutName;
+import io.moldau.common.Uuid;
+import io.moldau.metadata.image.MetadataHistory;
+import io.moldau.metadata.record.BackupRecord;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/// Distinguishes this cluster's cuts and checkpoints from those of a cluster that was started from a snapshot of its
+/// volumes. That one has the same source and leader epochs for other records, so its chains must not be continued. It
+/// has other activations of its controllers, and the name of a run begins with a hash of the latest. Pure.
+record OwnCuts(MetadataHistory history, BackupRecord state) {
+
+    String newRun(RandomGenerator random) {
+        return tag(history.lastActivationId()) + HexFormat.of().toHexDigits(random.nextInt());
+    }
+
+    /// Whether the metadata has it as the last cut, or has a run that may have written it without reporting it.
+    boolean contains(CutName name) {
+        boolean interrupted = state.hasRun() || !state.getProblem().isEmpty();
+        return isLast(name) || (interrupted && hasOwnActivation(name));
+    }
+
+    /// Present if the source's newest cut is another cluster's. The mark of an incomplete cut replaces the hash.
+    Optional<String> hazard(@Nullable CutName newest) {
+        if (newest == null || isLast(newest) || newest.isIncomplete() || hasOwnActivation(newest)) {
+            return Optional.empty();
+        }
+        return Optional.of("The cut of " + Instant.ofEpochMilli(newest.timeMs()) + " has this cluster's source, but is"
+                + " not from its history, and a restore may take such a cut. If a copy of this cluster is running, give"
+                + " it another moldau.backup.url. After a rollback to a snapshot, this is expected. It ends with the"
+                + " next backup that finds no later such cut.");
+    }
+
+    private boolean isLast(CutName name) {
+        return name.path().equals(state.getLast().getCut());
+    }
+
+    private boolean hasOwnActivation(CutName name) {
+        return history.activations().stream().anyMatch(it -> name.run().startsWith(tag(it.id())));
+    }
+
+    private static String tag(Uuid activation) {
+        return HexFormat.of().toHexDigits(Long.hashCode(activation.leastSignificantBits()));
+    }
+}
