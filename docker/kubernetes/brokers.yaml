@@ -1,6 +1,7 @@
 # The brokers. One more is
 #   kubectl scale statefulset moldau-broker --replicas=4
-# and gets partitions of new topics at once, of others by kafka-reassign-partitions. Before one less, move its partitions away.
+# and gets replicas from the balancer. Before one less, run 'moldau brokers remove 203': nothing here checks that. To use its
+# volume again later, run 'moldau brokers undrain 203' before you scale up.
 apiVersion: v1
 kind: Service
 metadata:
@@ -85,6 +86,9 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
             - name: POD_INDEX
               valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}
+            # When this name is gone, the cluster is being deleted, and the preStop hook stops waiting.
+            - name: PEER_SERVICE
+              value: moldau-broker.$(POD_NAMESPACE).svc.cluster.local
             - {name: MOLDAU_PROCESS_ROLES, value: broker}
             # 200, 201, 202 ...
             - {name: MOLDAU_NODE_ID, value: 20$(POD_INDEX)}
@@ -126,8 +130,7 @@ spec:
             timeoutSeconds: 5
           lifecycle:
             preStop:
-              # Waits while a stop would leave a partition with fewer replicas in sync than it asks for, but not for ever: a stop
-              # in order needs time as well.
+              # Waits for the controller's permission to stop, and leaves the rest of the grace period for the shutdown.
               exec: {command: [/opt/moldau/bin/probe, --for, "240", /safe-to-stop]}
           resources:
             requests: {cpu: 500m, memory: 1Gi}

@@ -73,6 +73,9 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
             - name: POD_INDEX
               valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}
+            # When this name is gone, the cluster is being deleted, and the preStop hook stops waiting.
+            - name: PEER_SERVICE
+              value: moldau-controller.$(POD_NAMESPACE).svc.cluster.local
             - {name: MOLDAU_PROCESS_ROLES, value: controller}
             # 100, 101, 102 ...
             - {name: MOLDAU_NODE_ID, value: 10$(POD_INDEX)}
@@ -115,7 +118,7 @@ spec:
             timeoutSeconds: 5
           lifecycle:
             preStop:
-              # Waits while a stop would cost the quorum its majority, but not for ever: a stop in order needs time as well.
+              # Waits for the controller's permission to stop, and leaves the rest of the grace period for the shutdown.
               exec: {command: [/opt/moldau/bin/probe, --for, "120", /safe-to-stop]}
           resources:
             requests: {cpu: 100m, memory: 512Mi}

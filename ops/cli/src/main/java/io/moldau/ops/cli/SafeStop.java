@@ -45,6 +45,13 @@ final class SafeStop {
         String reported = "";
         for (int second = 0; ; second++) {
             Machine.Answer response = get();
+            if (response.status() == 503
+                    && Boolean.FALSE.equals(fields(response).get("waitingHelps"))) {
+                throw new ToolException(
+                        "It is not safe to stop the node, and waiting cannot change that: " + reasons(response) + ".",
+                        "Add replicas or voters, or lower min.insync.replicas. Without --when-safe the node is"
+                                + " stopped anyway.");
+            }
             if (response.status() == 200) {
                 String obstacle = order(fields(response).get("orderFile"));
                 if (obstacle != null) {

@@ -104,6 +104,19 @@ class NodeCommandsTest {
     }
 
     @Test
+    void aStopThatCanNeverBeSafeIsRefusedAtOnce() {
+        typed.machine.listeners.put(9644, 77L);
+        typed.machine.processes.add(77L);
+        typed.machine.answer(
+                ADMIN + "/safe-to-stop", 503, "{\"reasons\":[\"t-0 would be offline\"],\"waitingHelps\":false}");
+
+        assertThat(typed.run("stop --when-safe")).isEqualTo(1);
+
+        assertThat(typed.machine.told).isEmpty();
+        assertThat(typed.error()).contains("waiting cannot change that: t-0 would be offline");
+    }
+
+    @Test
     void whatCannotBeStoppedIsNamed() {
         assertThat(typed.run("stop")).isEqualTo(1);
         assertThat(typed.error()).contains(ADMIN, "--pid");

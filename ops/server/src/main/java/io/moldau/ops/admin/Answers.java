@@ -30,13 +30,17 @@ final class Answers {
 
     /// @param orderFile while this file is fresh, the node requests the controller's permission; empty below level 2
     /// @param granted whether the controller has given that permission
+    /// @param waitingHelps whether an obstacle to the stop can end without a change of the cluster's layout
+    /// @param turn how many nodes stop first if several must stop without a permission
     record Safe(
             boolean safeToStop,
             List<String> reasons,
             int blockedPartitions,
             boolean quorumBlocked,
             String orderFile,
-            boolean granted) {}
+            boolean granted,
+            boolean waitingHelps,
+            int turn) {}
 
     record Failure(String error) {}
 

@@ -93,12 +93,11 @@ final class Observation {
     }
 
     Answers.Safe safeToStop() {
-        SafeToStop.Verdict verdict = SafeToStop.verdict(
-                node.config().nodeId(),
-                node.config().isController(),
-                node.image().get(),
-                node.config().isController() ? quorumForStop() : null,
-                node.minInsyncReplicas());
+        int id = node.config().nodeId();
+        boolean voter = node.config().isController();
+        SafeToStop.Quorum quorum = voter ? quorumForStop() : null;
+        MetadataImage image = node.image().get();
+        SafeToStop.Verdict verdict = SafeToStop.verdict(id, voter, image, quorum, node.minInsyncReplicas());
         return new StopPermission(node)
                 .decide(new Answers.Safe(
                         verdict.safe(),
@@ -106,7 +105,9 @@ final class Observation {
                         verdict.blockedPartitions(),
                         verdict.quorumBlocked(),
                         "",
-                        false));
+                        false,
+                        !verdict.safe() && SafeToStop.waitingHelps(id, voter, image, quorum, node.minInsyncReplicas()),
+                        verdict.blockedPartitions() == 0 ? 0 : SafeToStop.turn(id, image)));
     }
 
     /// Whom the quorum's leader has heard of lately, by its own clock. Null if there is no leader that answers.

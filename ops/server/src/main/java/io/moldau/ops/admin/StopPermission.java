@@ -9,7 +9,7 @@ import io.moldau.metadata.message.PermitStopResponse;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Requests the controller's permission to stop on behalf of `moldau stop --when-safe`.
+/// Requests the controller's permission to stop on behalf of `moldau stop --when-safe` or the `probe` script.
 ///
 /// `/safe-to-stop` needs no credentials, so a request alone must change nothing. The command proves that it may
 /// stop the node by touching a file in the node's data directory.
@@ -34,7 +34,9 @@ record StopPermission(NodeView node) {
                     own.blockedPartitions(),
                     own.quorumBlocked(),
                     file.toString(),
-                    false);
+                    false,
+                    own.waitingHelps(),
+                    own.turn());
         }
         PermitStopResponse response = request();
         boolean granted = response.getReasonsCount() == 0;
@@ -44,7 +46,10 @@ record StopPermission(NodeView node) {
                 response.getBlockedPartitions(),
                 response.getQuorumBlocked(),
                 file.toString(),
-                granted);
+                granted,
+                // Nothing depends on a fenced broker, and it may never reach a controller with these settings.
+                !granted && (node.config().isController() || node.serving().getAsBoolean()),
+                0);
     }
 
     private PermitStopResponse request() {

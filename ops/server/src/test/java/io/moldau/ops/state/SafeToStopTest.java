@@ -20,6 +20,46 @@ class SafeToStopTest {
 
     private static final Quorum THREE = new Quorum(Set.of(1, 2, 3), Set.of(1, 2, 3));
 
+    /// Beside a partition with a single replica, which is never safe.
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        1 2 3 | 1 2 3 | 2 | false
+        1 2 3 | 1 2   | 2 | true
+        1 2 3 | 1 2 3 | 3 | false
+        1 2 3 | 1 2   | 3 | true
+        1 2   | 1 2   | 2 | false
+        1 2   | 1     | 2 | true
+        1     | 1     | 2 | false
+        """)
+    void waitingHelpsOnlyWhileAReplicaIsMissing(String replicas, String isr, int min, boolean helps) {
+        var metadata = new TestMetadata()
+                .broker(1, false, "PLAINTEXT")
+                .broker(2, false, "PLAINTEXT")
+                .broker(3, false, "PLAINTEXT")
+                .topic("single")
+                .partition("single", 0, 1, List.of(1), List.of(1))
+                .topic("t")
+                .partition("t", 0, 1, ids(replicas), ids(isr))
+                .publish();
+
+        assertThat(SafeToStop.waitingHelps(1, false, metadata.cache().image(), null, topic -> min))
+                .isEqualTo(helps);
+        assertThat(SafeToStop.turn(3, metadata.cache().image())).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1, false", "1 2, 1 2, false", "1 2 3, 1 2, true"})
+    void waitingHelpsOnlyAQuorumThatCanSpareAVoter(String voters, String alive, boolean helps) {
+        var quorum = new Quorum(Set.copyOf(ids(voters)), Set.copyOf(ids(alive)));
+        var image = new TestMetadata()
+                .broker(1, false, "PLAINTEXT")
+                .publish()
+                .cache()
+                .image();
+
+        assertThat(SafeToStop.waitingHelps(1, true, image, quorum, topic -> 1)).isEqualTo(helps);
+    }
+
     /// Three brokers; node 1 is asked about.
     @ParameterizedTest
     @CsvSource(
