@@ -19,7 +19,7 @@ controller:
     requests: {cpu: 100m, memory: 512Mi}
     limits: {memory: 512Mi}
   storage: {size: 4Gi, className: ""}
-  # How long a pod that is deleted waits for /safe-to-stop.
+  # How long a pod that is deleted waits for the controller's permission to stop.
   safeToStopSeconds: 120
   podDisruptionBudget: true
   podAnnotations: {}
@@ -28,7 +28,7 @@ controller:
   affinity: {}
 
 broker:
-  # Before you lower this, move the partitions off the last pods. From three on, new topics get three replicas and min.insync.replicas=2.
+  # Before you lower this, run `moldau brokers drain` for the last pods. From three on, new topics get three replicas and min.insync.replicas=2.
   replicas: 3
   config: {}
   env: []
@@ -42,6 +42,12 @@ broker:
   nodeSelector: {}
   tolerations: []
   affinity: {}
+
+# Jobs that run before an upgrade or rollback. They refuse invalid settings, and fewer pods than the replicas and voters need.
+upgradeCheck:
+  enabled: true
+  # For example to keep out a sidecar that would never let the jobs end.
+  podAnnotations: {}
 
 tls:
   # A secret with tls.crt, tls.key (PKCS#8) and ca.crt turns on TLS for clients and between nodes. The certificate needs the names
@@ -57,7 +63,10 @@ sasl:
   # A secret with node-password and admin-password turns on authentication: SCRAM-SHA-512 for clients, whose first user is admin,
   # and PLAIN between nodes. Use only letters, digits, '-', '_' and '.' in both.
   secret: ""
-  # Whether users other than admin need ACLs. super.users in config replaces admin; the nodes' own user is always added.
+  # The nodes authenticate as the first of these users, and accept all. The secret has USER-password for each. Never change a password
+  # in place; rotate it with three upgrades: [node, node2], [node2, node], [node2]. Names start with "node".
+  nodeUsers: [node]
+  # Whether users other than admin need ACLs. super.users in config replaces admin; the nodes' own users are always added.
   authorizer: true
 
 admin:

@@ -7,6 +7,9 @@
   valueFrom: {fieldRef: {fieldPath: metadata.name}}
 - name: POD_INDEX
   valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}
+{{- /* When this name is gone, the release is being deleted, and the preStop hook stops waiting. */}}
+- name: PEER_SERVICE
+  value: {{ include "moldau.name" .root }}-{{ .role }}.{{ include "moldau.domain" .root }}
 - name: MOLDAU_NODE_ID
   value: {{ ternary "20" "10" $broker }}$(POD_INDEX)
 - name: MOLDAU_ADVERTISED_LISTENERS
@@ -25,11 +28,17 @@
   valueFrom: {secretKeyRef: {name: {{ quote $values.tls.secret }}, key: tls.crt}}
 {{- end }}
 {{- with $values.sasl.secret }}
-- name: NODE_PASSWORD
-  valueFrom: {secretKeyRef: {name: {{ quote . }}, key: node-password}}
+{{- $users := include "moldau.nodeUsers" $.root | splitList " " }}
+{{- $accepted := "" }}
+{{- range $index, $user := $users }}
+{{- $variable := ternary "NODE_PASSWORD" (printf "NODE_PASSWORD_%d" $index) (eq $index 0) }}
+{{- $accepted = printf "%s user_%s=\"$(%s)\"" $accepted $user $variable }}
+- name: {{ $variable }}
+  valueFrom: {secretKeyRef: {name: {{ quote $values.sasl.secret }}, key: {{ $user }}-password}}
+{{- end }}
 {{- range ternary (list "CONTROLLER" "INTERNAL") (list "CONTROLLER") $broker }}
 - name: MOLDAU_LISTENER_NAME_{{ . }}_PLAIN_SASL_JAAS_CONFIG
-  value: org.apache.kafka.common.security.plain.PlainLoginModule required username="node" password="$(NODE_PASSWORD)" user_node="$(NODE_PASSWORD)";
+  value: org.apache.kafka.common.security.plain.PlainLoginModule required username="{{ first $users }}" password="$(NODE_PASSWORD)"{{ $accepted }};
 {{- end }}
 {{- if not $broker }}
 - name: ADMIN_PASSWORD

@@ -21,3 +21,8 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- define "moldau.protocol" -}}
 {{ if .Values.sasl.secret }}SASL_{{ end }}{{ if .Values.tls.secret }}SSL{{ else }}PLAINTEXT{{ end }}
 {{- end -}}
+
+{{/* With a default of its own: --reuse-values does not add the defaults of a newer chart. */}}
+{{- define "moldau.nodeUsers" -}}
+{{ .Values.sasl.nodeUsers | default (list "node") | join " " }}
+{{- end -}}

@@ -64,7 +64,7 @@
 {{- end -}}
 {{- if $values.sasl.authorizer -}}
 {{- $_ := set $defaults "authorizer.class.name" "org.apache.kafka.metadata.authorizer.StandardAuthorizer" -}}
-{{- $_ := set $defaults "super.users" "User:node;User:admin" -}}
+{{- $_ := set $defaults "super.users" "User:admin" -}}
 {{- end -}}
 {{- else -}}
 {{- $open := list "admin.listener" -}}
@@ -86,9 +86,10 @@
 {{- if and (not $broker) (eq (toString (get $all "controller.quorum.auto.join.enable")) "true") (not (hasKey $all "moldau.quorum.min.voters")) -}}
 {{- $_ := set $all "moldau.quorum.min.voters" 3 -}}
 {{- end -}}
-{{- /* Without this user the nodes could not replicate or register. */ -}}
+{{- /* Without these users the nodes could not replicate or register. */ -}}
 {{- if and $values.sasl.secret (hasKey $all "super.users") -}}
-{{- $_ := set $all "super.users" (prepend (splitList ";" (toString (get $all "super.users"))) "User:node" | compact | uniq | join ";") -}}
+{{- $nodes := printf "User:%s" (include "moldau.nodeUsers" .root | replace " " ";User:") -}}
+{{- $_ := set $all "super.users" (printf "%s;%v" $nodes (get $all "super.users") | splitList ";" | compact | uniq | join ";") -}}
 {{- end -}}
 {{- range $key, $value := merge $own $all -}}
 {{- /* YAML numbers arrive as floats, which would be printed as 1.073741824e+09. */}}

@@ -6,6 +6,7 @@
 {{- $ports := ternary (dict "clients" 9092 "internal" 9094 "admin" 9644) (dict "controller" 9093 "admin" 9644) (eq $role "broker") }}
 {{- $settings := include "moldau.settings" (dict "root" $ "role" $role) | trim }}
 ---
+# Only pods of an earlier chart mount this. They must be able to restart until the upgrade has replaced them.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -59,8 +60,8 @@ spec:
     metadata:
       labels: {{- $labels | nindent 8 }}
       annotations:
-        # Changed settings restart the pods, one at a time.
-        checksum/settings: {{ sha256sum $settings | quote }}
+        # Here and not in a ConfigMap, so that a pod keeps its settings until the rollout replaces it.
+        moldau.io/settings: | {{- $settings | nindent 10 }}
         {{- with $nodes.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
       automountServiceAccountToken: false
@@ -136,7 +137,9 @@ spec:
         - name: tmp
           emptyDir: {sizeLimit: 64Mi}
         - name: settings
-          configMap: {name: {{ $name }}}
+          downwardAPI:
+            items:
+              - {path: server.properties, fieldRef: {fieldPath: "metadata.annotations['moldau.io/settings']"}}
         {{- with $.Values.tls.secret }}
         - name: tls
           # 0440: a node refuses a private key that all users can read.

@@ -7,7 +7,6 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,21 +49,43 @@ record Chart(List<JsonObject> objects) {
     }
 
     String settings(String role) {
-        return text(object("ConfigMap", "demo-moldau-" + role), "data/server.properties");
+        return Objects.requireNonNull(files(statefulSet(role)).get("server.properties"));
     }
 
-    List<String> arguments(String role) {
-        var arguments = new ArrayList<String>();
-        at(statefulSet(role), "spec/template/spec/containers/0/args")
-                .getAsJsonArray()
-                .forEach(word -> arguments.add(word.getAsString()));
-        return arguments;
+    JsonObject upgradeCheck(String role) {
+        return objects.stream()
+                .filter(object -> text(object, "metadata/name").startsWith("demo-moldau-check-" + role))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("The chart has no upgrade check for the " + role + "s"));
+    }
+
+    /// The files in `/etc/moldau` of a StatefulSet's or Job's pod, which the downward API makes of its annotations.
+    static Map<String, String> files(JsonObject owner) {
+        JsonObject annotations = at(owner, "spec/template/metadata/annotations").getAsJsonObject();
+        var files = new LinkedHashMap<String, String>();
+        for (JsonElement item :
+                at(owner, "spec/template/spec/volumes/1/downwardAPI/items").getAsJsonArray()) {
+            String key = text(item, "fieldRef/fieldPath").replaceFirst("^metadata\\.annotations\\['(.*)']$", "$1");
+            files.put(text(item, "path"), annotations.get(key).getAsString());
+        }
+        return files;
+    }
+
+    /// @param field `command` or `args`
+    static String[] words(JsonObject owner, String field) {
+        return at(owner, "spec/template/spec/containers/0/" + field).getAsJsonArray().asList().stream()
+                .map(JsonElement::getAsString)
+                .toArray(String[]::new);
     }
 
     /// The variables of a pod, resolved as Kubernetes does.
     ///
     /// @param secrets by `SECRET/KEY`
     Map<String, String> environment(String role, int index, Map<String, String> secrets) {
+        return environment(statefulSet(role), role, index, secrets);
+    }
+
+    static Map<String, String> environment(JsonObject owner, String role, int index, Map<String, String> secrets) {
         Map<String, String> fields = Map.of(
                 "metadata.name",
                 "demo-moldau-" + role + "-" + index,
@@ -72,7 +93,7 @@ record Chart(List<JsonObject> objects) {
                 Integer.toString(index));
         var environment = new LinkedHashMap<String, String>();
         for (JsonElement variable :
-                at(statefulSet(role), "spec/template/spec/containers/0/env").getAsJsonArray()) {
+                at(owner, "spec/template/spec/containers/0/env").getAsJsonArray()) {
             JsonObject from = variable.getAsJsonObject().getAsJsonObject("valueFrom");
             String value;
             if (from == null) {

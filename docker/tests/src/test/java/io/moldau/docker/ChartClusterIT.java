@@ -3,6 +3,7 @@ package io.moldau.docker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.dockerjava.api.model.HostConfig;
+import com.google.gson.JsonObject;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
 import java.nio.file.Files;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,6 +64,39 @@ class ChartClusterIT {
     }
 
     @Test
+    void anUpgradeIsCheckedAgainstTheRunningCluster() throws Exception {
+        String values = "{sasl: {secret: users}, controller: {replicas: 1}, broker: {replicas: %d, config: {%s}}}";
+        start(values.formatted(2, ""));
+        assertCreatesATopic("security.protocol=SASL_PLAINTEXT\n" + ADMIN);
+
+        assertThat(checkBrokers(values.formatted(2, "log.retention.hours: 7d")))
+                .contains("log.retention.hours", "Refused");
+        assertThat(checkBrokers(values.formatted(1, ""))).contains("Refused", "moldau brokers drain 201");
+
+        assertThat(administer("topics", "alter", "orders", "--replication-factor", "1", "--wait")
+                        .getExitCode())
+                .isZero();
+        assertThat(administer("brokers", "drain", "201").getExitCode()).isZero();
+        assertThat(checkBrokers(values.formatted(1, ""))).contains("Broker 201 is removed.");
+        assertThat(checkBrokers(values.formatted(2, ""))).contains("Broker 201 may take replicas again.");
+    }
+
+    /// Runs the brokers' job beside the first broker, and returns its output.
+    private String checkBrokers(String values) throws Exception {
+        JsonObject job = Chart.render(directory, values).upgradeCheck("broker");
+        GenericContainer<?> host = pods.get(1);
+        Chart.files(job).forEach((name, text) -> host.copyFileToContainer(Transferable.of(text), "/etc/job/" + name));
+        var command = new ArrayList<>(List.of("env"));
+        Chart.environment(job, "broker", 0, secrets()).forEach((name, value) -> command.add(name + "=" + value));
+        Stream.of(Chart.words(job, "command")).forEach(word -> command.add(word.replace("/etc/moldau/", "/etc/job/")));
+        command.addAll(List.of(Chart.words(job, "args")));
+        ExecResult result = host.execInContainer(command.toArray(String[]::new));
+        String output = result.getStdout() + result.getStderr();
+        assertThat(result.getExitCode()).as(output).isEqualTo(output.contains("Refused") ? 1 : 0);
+        return output;
+    }
+
+    @Test
     @RunsIn(Part.RELEASE)
     void sixPodsAuthenticateByCertificate() throws Exception {
         start("tls: {secret: tls, combinedKey: tls-combined.pem, clientAuth: required}");
@@ -84,20 +119,16 @@ class ChartClusterIT {
     }
 
     private ExecResult createTopic(String clientSettings) throws Exception {
-        GenericContainer<?> broker = pods.getLast();
-        broker.copyFileToContainer(Transferable.of(clientSettings), "/etc/client.properties");
-        String address = "demo-moldau." + Chart.DOMAIN + ":9092";
-        return broker.execInContainer(
-                "moldau",
-                "topics",
-                "create",
-                "orders",
-                "-b",
-                address,
-                "--timeout",
-                "60",
-                "--command-config",
-                "/etc/client.properties");
+        pods.getLast().copyFileToContainer(Transferable.of(clientSettings), "/etc/client.properties");
+        return administer("topics", "create", "orders");
+    }
+
+    private ExecResult administer(String... words) throws Exception {
+        var command = new ArrayList<>(List.of("moldau"));
+        command.addAll(List.of(words));
+        command.addAll(List.of("-b", "demo-moldau." + Chart.DOMAIN + ":9092", "--timeout", "60"));
+        command.addAll(List.of("--command-config", "/etc/client.properties"));
+        return pods.getLast().execInContainer(command.toArray(String[]::new));
     }
 
     private void start(String values) throws Exception {
@@ -115,10 +146,10 @@ class ChartClusterIT {
     private GenericContainer<?> pod(Chart chart, String role, int index, Map<String, String> secrets) {
         GenericContainer<?> pod = new GenericContainer<>(DockerImageName.parse(NodeContainer.IMAGE))
                 .withNetwork(network)
-                .withNetworkAliases(Chart.host(role, index))
+                .withNetworkAliases(Chart.host(role, index), "demo-moldau-" + role + "." + Chart.DOMAIN)
                 .withEnv(chart.environment(role, index, secrets))
                 .withEnv("MOLDAU_JVM_OPTS", "-XX:TieredStopAtLevel=1")
-                .withCommand(chart.arguments(role).toArray(String[]::new))
+                .withCommand(Chart.words(chart.statefulSet(role), "args"))
                 .withCopyToContainer(Transferable.of(chart.settings(role)), "/etc/moldau/server.properties")
                 // Copied files belong to root's group, which stands in for the pod's fsGroup.
                 .withCreateContainerCmdModifier(create -> {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import io.kubernetes.client.openapi.models.V1ConfigMap;
 import io.kubernetes.client.openapi.models.V1CronJob;
+import io.kubernetes.client.openapi.models.V1Job;
 import io.kubernetes.client.openapi.models.V1PodDisruptionBudget;
 import io.kubernetes.client.openapi.models.V1Service;
 import io.kubernetes.client.openapi.models.V1StatefulSet;
@@ -60,6 +61,7 @@ class ChartIT {
             switch (text(object, "kind")) {
                 case "ConfigMap" -> V1ConfigMap.validateJsonElement(object);
                 case "CronJob" -> V1CronJob.validateJsonElement(object);
+                case "Job" -> V1Job.validateJsonElement(object);
                 case "Service" -> V1Service.validateJsonElement(object);
                 case "PodDisruptionBudget" -> V1PodDisruptionBudget.validateJsonElement(object);
                 default -> V1StatefulSet.validateJsonElement(object);
@@ -134,6 +136,42 @@ class ChartIT {
                         "transaction.state.log.replication.factor=3",
                         "share.coordinator.state.topic.replication.factor=3",
                         "super.users=User:node;User:ops");
+    }
+
+    @Test
+    void aPodKeepsItsSettingsAndTheNewOnesAreCheckedFirst() throws Exception {
+        Chart chart = Chart.render(directory, "config: {log.retention.hours: 7d}");
+
+        for (String role : List.of("controller", "broker")) {
+            assertThat(at(chart.statefulSet(role), "spec/template").toString())
+                    .contains("log.retention.hours=7d")
+                    .doesNotContain("configMap");
+            JsonObject check = chart.upgradeCheck(role);
+            assertThat(Chart.files(check)).containsEntry("server.properties", chart.settings(role));
+            assertThat(at(check, "metadata/annotations").toString()).contains("pre-upgrade,pre-rollback");
+        }
+    }
+
+    /// `--reuse-values` does not add the defaults of a newer chart.
+    @Test
+    void theValuesOfAnEarlierChartAreEnough() throws Exception {
+        Chart chart = Chart.render(directory, "{upgradeCheck: null, sasl: {secret: passwords, nodeUsers: null}}");
+
+        assertThat(Chart.words(chart.upgradeCheck("broker"), "args")).endsWith("node");
+        assertThat(chart.settings("broker")).contains("super.users=User:node;User:admin");
+    }
+
+    @Test
+    void duringARotationNodesUseTheFirstUserAndAcceptBoth() throws Exception {
+        Chart chart = Chart.render(directory, "sasl: {secret: s, nodeUsers: [node2, node]}");
+        var secrets = Map.of("s/node-password", "old", "s/node2-password", "new", "s/admin-password", "admin");
+
+        for (String role : List.of("controller", "broker")) {
+            assertThat(chart.settings(role).lines()).contains("super.users=User:node2;User:node;User:admin");
+            assertThat(chart.environment(role, 0, secrets)
+                            .get("MOLDAU_LISTENER_NAME_CONTROLLER_PLAIN_SASL_JAAS_CONFIG"))
+                    .endsWith("username=\"node2\" password=\"new\" user_node2=\"new\" user_node=\"old\";");
+        }
     }
 
     @Test
