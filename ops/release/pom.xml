@@ -103,6 +103,14 @@
                   <mapper><type>perm</type><prefix>/usr/share/moldau/bin</prefix><filemode>755</filemode></mapper>
                 </data>
                 <data>
+                  <type>file</type><src>${project.basedir}/src/debian/service</src>
+                  <mapper><type>perm</type><prefix>/usr/share/moldau/bin</prefix><filemode>755</filemode></mapper>
+                </data>
+                <data>
+                  <type>file</type><src>${project.basedir}/../../docker/image/probe</src>
+                  <mapper><type>perm</type><prefix>/usr/share/moldau/bin</prefix><filemode>755</filemode></mapper>
+                </data>
+                <data>
                   <type>link</type><symlink>true</symlink>
                   <linkName>/usr/bin/moldau</linkName><linkTarget>../share/moldau/bin/moldau</linkTarget>
                 </data>

@@ -9,6 +9,8 @@ import io.moldau.broker.lifecycle.DataDirectories;
 import io.moldau.broker.lifecycle.StartException;
 import io.moldau.broker.peer.PeerClients;
 import io.moldau.common.Uuid;
+import io.moldau.common.hazard.Hazard;
+import io.moldau.common.hazard.Hazards;
 import io.moldau.common.time.Time;
 import io.moldau.common.time.Timer;
 import java.util.ArrayList;
@@ -24,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds out which cluster a node belongs to: from its settings and directories, else from the controllers.
 final class ClusterIdentity {
+
+    private static final long QUIET_MS = 10_000;
+    private static final String SUBJECT = "cluster id";
 
     private final NodeConfig config;
     private final ControllerSeeds seeds;
@@ -56,19 +61,17 @@ final class ClusterIdentity {
     }
 
     /// Asks the controllers which cluster this is, until one knows or this node's own founds one.
-    Uuid find(PeerClients connections, Time time, Timer timer) {
+    Uuid find(PeerClients connections, Time time, Timer timer, Hazards hazards) {
         List<ControllerAddress> others = new ArrayList<>(seeds.otherVoters());
         others.addAll(seeds.bootstrap());
         // That controllers know no cluster is no proof that there is none: the admission decides that.
         try (var finder = new ClusterFinder(config.nodeId(), others, Integer.MAX_VALUE, connections, time, timer)) {
             CompletableFuture<Optional<Uuid>> found =
                     others.isEmpty() ? founding : finder.find().applyToEither(founding, id -> id);
-            return newId(
-                    config.isController()
-                            ? found.get()
-                            : found.get(
-                                    config.get(ClusterKeys.INITIAL_BROKER_REGISTRATION_TIMEOUT_MS),
-                                    TimeUnit.MILLISECONDS));
+            long limitMs = config.isController()
+                    ? Long.MAX_VALUE
+                    : config.get(ClusterKeys.INITIAL_BROKER_REGISTRATION_TIMEOUT_MS);
+            return newId(await(found, limitMs, hazards));
         } catch (TimeoutException e) {
             throw new StartException(
                     "No controller responded within initial.broker.registration.timeout.ms. Check "
@@ -83,6 +86,30 @@ final class ClusterIdentity {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new StartException("The start was interrupted.", e);
+        }
+    }
+
+    private static Optional<Uuid> await(CompletableFuture<Optional<Uuid>> found, long limitMs, Hazards hazards)
+            throws ExecutionException, InterruptedException, TimeoutException {
+        try {
+            return found.get(Math.min(limitMs, QUIET_MS), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException e) {
+            if (limitMs <= QUIET_MS) {
+                throw e;
+            }
+        }
+        // A controller that may found the cluster has given a better reason already.
+        if (!hazards.blocksReadiness()) {
+            hazards.raise(
+                    Hazard.WAITING_FOR_CONTROLLER,
+                    SUBJECT,
+                    "This new node waits for a controller that knows the cluster. Start the controllers, and check"
+                            + " controller.quorum.voters or controller.quorum.bootstrap.servers.");
+        }
+        try {
+            return found.get(limitMs - QUIET_MS, TimeUnit.MILLISECONDS);
+        } finally {
+            hazards.clear(Hazard.WAITING_FOR_CONTROLLER, SUBJECT);
         }
     }
 }

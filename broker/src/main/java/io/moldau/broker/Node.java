@@ -173,7 +173,7 @@ public final class Node implements AutoCloseable {
                     seen);
         }
         if (known == null) {
-            Uuid found = identity.find(base.peers().controllers(), services.time(), base.timer());
+            Uuid found = identity.find(base.peers().controllers(), services.time(), base.timer(), services.hazards());
             if (config.get(MoldauKeys.JOIN_ONLY)) {
                 requireFreeId(base);
             }

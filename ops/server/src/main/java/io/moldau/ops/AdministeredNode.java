@@ -47,13 +47,14 @@ public final class AdministeredNode implements AutoCloseable {
     ///
     /// @throws StartException if the node cannot start, or its admin listener cannot be bound
     public static AdministeredNode start(NodeConfig config, String version) {
+        return start(config, processServices(), version);
+    }
+
+    static NodeServices processServices() {
         NodeServices services = NodeServices.real();
-        return start(
-                config,
-                LoggerFactory.getILoggerFactory() instanceof LogLevels levels
-                        ? services.withLogLevels(levels)
-                        : services,
-                version);
+        return LoggerFactory.getILoggerFactory() instanceof LogLevels levels
+                ? services.withLogLevels(levels)
+                : services;
     }
 
     public static AdministeredNode start(NodeConfig config, NodeServices services, String version) {

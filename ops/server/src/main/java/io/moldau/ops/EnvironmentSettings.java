@@ -30,6 +30,7 @@ final class EnvironmentSettings {
             "MOLDAU_HOME",
             "MOLDAU_VERSION",
             "MOLDAU_PROFILE",
+            StatusFile.VARIABLE,
             ImageSettings.MARKER);
 
     private static final String OWN_KEYS = "moldau.";

@@ -1,5 +1,6 @@
 package io.moldau.ops;
 
+import io.moldau.broker.NodeServices;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.lifecycle.StartException;
 import io.moldau.common.config.ConfigException;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeoutException;
 
@@ -71,11 +73,15 @@ public final class Main {
         ProcessOutput.logUncaughtExceptions();
         SettingsCheck.checkScramUser(config, loaded.findings());
         loaded.findings().warnings().forEach(ProcessOutput::warning);
-        var node = AdministeredNode.start(config, version());
+        NodeServices services = AdministeredNode.processServices();
+        var ready = new CompletableFuture<String>();
+        StatusFile.keep(System.getenv(), services.hazards(), ready);
+        var node = AdministeredNode.start(config, services, version());
         // SIGTERM, SIGINT and System.exit all come by here.
         Runtime.getRuntime()
                 .addShutdownHook(Thread.ofPlatform().name("moldau-stop").unstarted(() -> stop(node)));
         awaitReady(node);
+        ready.complete(Objects.requireNonNullElse(node.adminUrl(), ""));
         ProcessOutput.status(
                 Announcement.of(node.node(), node.adminUrl(), version(), NodeSettings.dataOf(loaded.settings())));
         var _ = node.dialItself();
