@@ -71,6 +71,10 @@ public final class Planted {
         return 0;
     }
 
+    public static int brokerZero(Object state, Object registration) {
+        return 0;
+    }
+
     public static long noBrokerEpoch(Object member) {
         return -1L;
     }

@@ -293,9 +293,9 @@ enum PlantedBug {
             new Swap(
                     "io/moldau/metadata/controller/op/CommitTier",
                     "ledBySender",
-                    "io/moldau/metadata/partition/PartitionRegistration",
-                    "leader",
-                    "zero"),
+                    "io/moldau/metadata/image/BackupState",
+                    "tierUploader",
+                    "brokerZero"),
             new Swap(
                     "io/moldau/metadata/controller/op/CommitTier",
                     "ledBySender",

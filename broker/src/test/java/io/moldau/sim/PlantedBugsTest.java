@@ -26,7 +26,7 @@ class PlantedBugsTest {
     /// Seeds that found a bug lately are tried first, then the others of their family.
     private static final Map<PlantedBug, Long> QUICK = Map.ofEntries(
             Map.entry(PlantedBug.BACKUP_COMPLETE_NOT_HELD, Backups.FIRST_SEED + 2),
-            Map.entry(PlantedBug.BACKUP_DATA_BEFORE_OFFSETS, Backups.FIRST_SEED + 16),
+            Map.entry(PlantedBug.BACKUP_DATA_BEFORE_OFFSETS, Backups.FIRST_SEED + 36),
             Map.entry(PlantedBug.NO_FSYNC, 40L),
             Map.entry(PlantedBug.MOVE_BEFORE_FSYNC, Rebalancing.FIRST_SEED),
             Map.entry(PlantedBug.DELAYED_RECORDS_FORGOTTEN, WorkQueues.FIRST_SEED),
