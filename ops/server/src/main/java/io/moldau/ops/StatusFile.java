@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
-/// Reports the progress of a start to a service manager, in one line: `starting`, `waiting` for the metadata quorum,
-/// or `ready` and the admin listener's URL. Written by a thread of its own, which ends when the node is ready.
+/// Reports the progress of a start to a service manager, in one line: `starting`, `waiting` for the quorum, or
+/// `ready` and the admin listener's URL. Written by a thread of its own, which ends when the node is ready.
 final class StatusFile {
 
     static final String VARIABLE = "MOLDAU_STATUS_FILE";
