@@ -6,12 +6,13 @@ import io.moldau.common.config.ConfigException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
 /// Sees to it that nobody opens a node to other machines without having said so: a listener beyond loopback asks who
 /// comes, or is named in `moldau.allow.anonymous.listeners`. Pure.
-final class AnonymousListeners {
+public final class AnonymousListeners {
 
     private AnonymousListeners() {}
 
@@ -22,7 +23,7 @@ final class AnonymousListeners {
         known.addAll(allowed);
         List<String> open = new ArrayList<>();
         for (Endpoint listener : config.listeners()) {
-            if (!isLoopback(listener.host()) && !asksWhoComes(listener, config)) {
+            if (!isLoopback(listener.host()) && !asksWhoComes(listener, config, Map.of())) {
                 open.add(listener.listenerName());
             }
         }
@@ -49,11 +50,21 @@ final class AnonymousListeners {
                 + " (ssl.client.auth=required) or, for admin.listener, admin.token.");
     }
 
-    private static boolean asksWhoComes(Endpoint listener, NodeConfig config) {
+    /// Whether a client listener, or on a node that is no broker a controller listener, needs no authentication.
+    ///
+    /// @param overrides the node's dynamic settings
+    public static boolean admitClients(NodeConfig config, Map<String, String> overrides) {
+        return config.listeners().stream()
+                .filter(listener -> config.isControllerListener(listener.listenerName()) != config.isBroker())
+                .anyMatch(listener -> !asksWhoComes(listener, config, overrides));
+    }
+
+    private static boolean asksWhoComes(Endpoint listener, NodeConfig config, Map<String, String> overrides) {
         return switch (listener.securityProtocol()) {
             case "SASL_PLAINTEXT", "SASL_SSL" -> true;
             case "SSL" ->
                 config.listener(listener.listenerName())
+                        .with(overrides)
                         .get(TlsKeys.CLIENT_AUTH)
                         .equals("required");
             default -> false;

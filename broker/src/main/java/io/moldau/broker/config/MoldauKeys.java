@@ -96,7 +96,7 @@ public final class MoldauKeys {
             .describedAs("Token for full access to the console and `/api/`: the password (with any user name)"
                     + " in a browser, or `Authorization: Bearer` in a script. If it is empty, the"
                     + " listeners' users authenticate there; without such users, access is from this"
-                    + " machine only, without authentication.");
+                    + " machine only, and only if a client listener needs no authentication either.");
 
     public static final ConfigKey<List<String>> ALLOW_ANONYMOUS_LISTENERS = ConfigKey.of(
                     "moldau.allow.anonymous.listeners", ConfigType.list())

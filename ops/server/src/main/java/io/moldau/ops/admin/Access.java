@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Health and metrics are for whoever reaches the port: supervisors, balancers and Prometheus know no login.
 /// The console and the data behind it are for those who log in, as a user of the listeners or with the token; where
-/// there is neither, for this machine. A browser that was sent here under another name than this machine's, or by a
-/// page from elsewhere, is turned away.
+/// there is neither, for this machine, as far as [AdminServer] finds that the listeners admit anonymous clients. A
+/// browser that was sent here under another name than this machine's, or by a page from elsewhere, is turned away.
 ///
 /// @param loopback whether the port can be reached from this machine alone
 /// @param token empty if there is none

@@ -6,12 +6,15 @@ import com.sun.net.httpserver.HttpServer;
 import io.moldau.broker.NodeView;
 import io.moldau.broker.OperatorAccess;
 import io.moldau.broker.api.security.PasswordLogin;
+import io.moldau.broker.config.AnonymousListeners;
 import io.moldau.broker.config.MoldauKeys;
 import io.moldau.broker.config.NodeConfig;
+import io.moldau.broker.config.StoredSettings;
 import io.moldau.broker.lifecycle.StartException;
 import io.moldau.broker.request.Rights;
 import io.moldau.broker.sasl.LoginState;
 import io.moldau.common.os.DescriptorBudget;
+import io.moldau.metadata.image.ConfigResource;
 import io.moldau.ops.console.ConsoleFile;
 import io.moldau.ops.console.ConsoleFiles;
 import io.moldau.ops.json.Json;
@@ -98,7 +101,21 @@ public final class AdminServer implements AutoCloseable {
     private final AtomicReference<@Nullable Observed> observed = new AtomicReference<>();
 
     /// The node, once it is there.
-    private record Observed(Api api, OperatorAccess operators) {}
+    private record Observed(Api api, NodeView view) {
+        OperatorAccess operators() {
+            return view.operators();
+        }
+
+        /// `ssl.client.auth` can change while the node runs.
+        boolean admitsAnonymousClients() {
+            var overrides = view.image()
+                    .get()
+                    .configs()
+                    .overrides(ConfigResource.broker(view.config().nodeId()));
+            return AnonymousListeners.admitClients(
+                    view.config(), StoredSettings.readable(ConfigResource.Type.BROKER, overrides));
+        }
+    }
 
     private AdminServer(HttpServer server, NodeMetrics metrics, String token, boolean users) {
         this.server = server;
@@ -183,7 +200,7 @@ public final class AdminServer implements AutoCloseable {
     ///
     /// @param calls how it asks others; the caller closes it
     public void observe(NodeView node, BrokerCalls calls, String version) {
-        observed.set(new Observed(new Api(node, calls, metrics.rates(), metrics.hazards(), version), node.operators()));
+        observed.set(new Observed(new Api(node, calls, metrics.rates(), metrics.hazards(), version), node));
     }
 
     public int port() {
@@ -237,8 +254,7 @@ public final class AdminServer implements AutoCloseable {
         Observed node = observed.get();
         switch (access.verdict(Api.isOpen(path), headers)) {
             case ALLOWED -> allowed(exchange, path, node, Rights.ALL);
-            case ANONYMOUS ->
-                allowed(exchange, path, node, node == null ? Rights.ALL : rights(exchange, node, LoginState.ANONYMOUS));
+            case ANONYMOUS -> anonymous(exchange, path, node);
             case USER -> login(exchange, path, node, Objects.requireNonNull(headers.login()));
             case OTHER_NAME -> fail(exchange, FORBIDDEN, "this interface is for this machine only");
             case OTHER_SITE -> fail(exchange, FORBIDDEN, "cross-site requests are not allowed");
@@ -249,6 +265,20 @@ public final class AdminServer implements AutoCloseable {
                         "only health and metrics are served to other hosts; set admin.token to serve the rest"
                                 + " with authentication");
             case NO_LOGIN -> askForLogin(exchange);
+        }
+    }
+
+    private void anonymous(HttpExchange exchange, String path, @Nullable Observed node) throws IOException {
+        if (node == null) {
+            allowed(exchange, path, null, Rights.ALL);
+        } else if (Api.isForCommands(exchange.getRequestURI().getRawPath()) || node.admitsAnonymousClients()) {
+            allowed(exchange, path, node, rights(exchange, node, LoginState.ANONYMOUS));
+        } else {
+            fail(
+                    exchange,
+                    FORBIDDEN,
+                    "this node's listeners require certificates, Kerberos or OAuth, which the admin listener cannot"
+                            + " check; set admin.token to use the console and its API");
         }
     }
 

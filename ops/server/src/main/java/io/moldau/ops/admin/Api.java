@@ -13,6 +13,7 @@ import io.moldau.ops.state.PartitionUsage;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// What the admin listener answers once there is a node; `openapi.json` describes it. Thread-safe.
@@ -25,6 +26,9 @@ final class Api {
 
     private static final String SAFE_TO_STOP = "/safe-to-stop";
     private static final Set<String> OPEN = Set.of(LIVE, READY, SAFE_TO_STOP, METRICS, DESCRIPTION);
+
+    private static final Pattern FOR_COMMANDS =
+            Pattern.compile("/api/v1/(cluster|topics/[^/]+/partitions/[^/]+/replica/why)");
 
     private static final int USUAL_TOPICS = 1_000;
     private static final int MOST_TOPICS = 10_000;
@@ -141,6 +145,11 @@ final class Api {
     /// Whether everybody who reaches the port may see it.
     static boolean isOpen(String path) {
         return OPEN.contains(path);
+    }
+
+    /// Whether `support-bundle` or `explain partition` reads it. Like the metrics, these have no records or settings.
+    static boolean isForCommands(String rawPath) {
+        return FOR_COMMANDS.matcher(rawPath).matches();
     }
 
     List<String> templates() {
