@@ -76,6 +76,11 @@ public final class CoordinatorLoadLog implements CoordinatorMetrics {
     }
 
     @Override
+    public void leadershipChecked(TopicPartition partition) {
+        metrics.leadershipChecked(partition);
+    }
+
+    @Override
     public void batchFailed(TopicPartition partition, Errors error, int operations) {
         metrics.batchFailed(partition, error, operations);
     }

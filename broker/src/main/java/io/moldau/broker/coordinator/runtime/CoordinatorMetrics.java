@@ -19,6 +19,9 @@ public interface CoordinatorMetrics {
     /// One batch is in the log.
     default void batchAppended(TopicPartition partition, int records, int bytes) {}
 
+    /// A record is written only to confirm the leadership.
+    default void leadershipChecked(TopicPartition partition) {}
+
     /// One batch, and the `operations` that wait for it, failed.
     default void batchFailed(TopicPartition partition, Errors error, int operations) {}
 

@@ -237,6 +237,9 @@ final class ShardRunner<S extends CoordinatorShard> {
             fail(result.completions(), Errors.MESSAGE_TOO_LARGE);
             return;
         }
+        if (LeadershipChecks.isCheck(result)) {
+            services.metrics().leadershipChecked(partition);
+        }
         if (!result.completions().isEmpty()) {
             var last = lastPending();
             if (last == null) {

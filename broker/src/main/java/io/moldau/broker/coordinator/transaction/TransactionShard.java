@@ -97,6 +97,7 @@ public final class TransactionShard implements CoordinatorShard {
     private final Timeline timeline = new Timeline();
     private final TransactionTable transactions;
     private final IdExpiry expiry;
+    private final Refusals refusals = new Refusals();
     private final Supplier<MetadataImage> image;
 
     /// The ids whose markers were handed to the sender in this term, until their completion is committed. The sweep
@@ -301,7 +302,7 @@ public final class TransactionShard implements CoordinatorShard {
         var state = transactions.get(id);
         var refusal = refusal(producer, state);
         if (refusal != Errors.NONE || state == null) {
-            return Refusals.of(refusal, reply);
+            return refusals.of(refusal, reply);
         }
         if (ParkedEnds.blocks(state.producerId(), added, image.get(), parked -> transactions.get(parked) != null)) {
             return answered(reply, Errors.CONCURRENT_TRANSACTIONS);
@@ -352,7 +353,7 @@ public final class TransactionShard implements CoordinatorShard {
         if (errors.values().stream().noneMatch(Refusals::isFinal)) {
             return answered(reply, errors);
         }
-        return Refusals.confirmLeadership(failure -> {
+        return refusals.confirmLeadership(failure -> {
             if (failure != Errors.NONE) {
                 errors.replaceAll((_, _) -> failure);
             }
@@ -668,8 +669,8 @@ public final class TransactionShard implements CoordinatorShard {
         return answered(outlets.producerIds(), wanted);
     }
 
-    private static CoordinatorResult refused(Reply<ProducerAnswer> reply, Errors error) {
-        return Refusals.of(error, confirmed -> reply.complete(ProducerAnswer.failed(confirmed)));
+    private CoordinatorResult refused(Reply<ProducerAnswer> reply, Errors error) {
+        return refusals.of(error, confirmed -> reply.complete(ProducerAnswer.failed(confirmed)));
     }
 
     private static <T> CoordinatorResult answered(Reply<T> reply, T answer) {

@@ -104,6 +104,28 @@ class CoordinatorRuntimeTest {
     }
 
     @Test
+    void leadershipChecksThatWaitForTheNextWriteEndByTimeoutOrResignation() {
+        var checks = new LeadershipChecks(CounterShard.record("barrier", 0, 0));
+        Runnable check = () -> runtime.submit(
+                0,
+                _ -> checks.confirm(Completion.answer(answers::add, "confirmed", Errors::name)),
+                error -> answers.add(error.name()));
+        log.holdCommits();
+        check.run();
+        check.run();
+        check.run();
+        assertThat(log.batches()).isEqualTo(1);
+
+        advance(5_100);
+        assertThat(answers).containsExactly("REQUEST_TIMED_OUT");
+        assertThat(log.batches()).isEqualTo(2);
+        check.run();
+        runtime.resigned(0);
+
+        assertThat(answers).containsExactly("REQUEST_TIMED_OUT", "NOT_COORDINATOR", "NOT_COORDINATOR", "NOT_COORDINATOR");
+    }
+
+    @Test
     void aPartitionLedElsewhereIsRefused() {
         runtime.submit(9, shard -> shard.add("a", answers::add), error -> answers.add(error.name()));
         assertThat(answers).containsExactly("NOT_COORDINATOR");

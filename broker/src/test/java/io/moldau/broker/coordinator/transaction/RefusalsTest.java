@@ -12,6 +12,7 @@ import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -54,6 +55,34 @@ class RefusalsTest {
 
         assertThat(send("add", producer)).isEqualTo(Errors.NOT_COORDINATOR);
         assertThat(send("add", producer)).isEqualTo(Errors.INVALID_PRODUCER_ID_MAPPING);
+    }
+
+    @Test
+    void refusalsThatArriveDuringAWriteShareTheNextOne() {
+        int records = it.shell().log().size();
+        it.shell().holdCommits();
+        var responses = IntStream.range(0, 100)
+                .mapToObj(_ -> it.add(request(7, 6), 2, A0))
+                .toList();
+        assertThat(it.shell().log()).hasSize(records + 1);
+
+        it.shell().commitAll();
+
+        assertThat(responses).allMatch(response -> response.get() == Errors.PRODUCER_FENCED);
+        assertThat(it.shell().log()).hasSize(records + 2);
+    }
+
+    @Test
+    void aWriteFromBeforeTheRequestConfirmsNothing() {
+        it.shell().holdCommits();
+        var first = it.add(request(7, 6), 2, A0);
+        var second = it.add(request(7, 6), 2, A0);
+
+        it.shell().refuseNextWrite(Errors.NOT_LEADER_OR_FOLLOWER);
+        it.shell().commitAll();
+
+        assertThat(first.get()).isEqualTo(Errors.PRODUCER_FENCED);
+        assertThat(second.get()).isEqualTo(Errors.NOT_COORDINATOR);
     }
 
     @Test

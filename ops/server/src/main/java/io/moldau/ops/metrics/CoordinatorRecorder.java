@@ -19,6 +19,7 @@ final class CoordinatorRecorder implements CoordinatorMetrics, GroupEvents, Metr
     private final LongAdder unloaded = new LongAdder();
     private final LongAdder batches = new LongAdder();
     private final LongAdder records = new LongAdder();
+    private final LongAdder leadershipChecks = new LongAdder();
     private final Map<Errors, LongAdder> failures = new ConcurrentSkipListMap<>();
     private final Histogram commits = new Histogram();
     private final LongAdder consumerRebalances = new LongAdder();
@@ -50,6 +51,11 @@ final class CoordinatorRecorder implements CoordinatorMetrics, GroupEvents, Metr
     }
 
     @Override
+    public void leadershipChecked(TopicPartition partition) {
+        leadershipChecks.increment();
+    }
+
+    @Override
     public void batchFailed(TopicPartition partition, Errors error, int operations) {
         failures.computeIfAbsent(error, key -> new LongAdder()).add(operations);
     }
@@ -78,6 +84,7 @@ final class CoordinatorRecorder implements CoordinatorMetrics, GroupEvents, Metr
         into.add(GroupCatalog.SHARDS_UNLOADED, unloaded);
         into.add(GroupCatalog.COORDINATOR_BATCHES, batches);
         into.add(GroupCatalog.COORDINATOR_RECORDS, records);
+        into.add(GroupCatalog.LEADERSHIP_CHECKS, leadershipChecks);
         failures.forEach((error, count) -> into.add(GroupCatalog.COORDINATOR_FAILURES, count, error.name()));
         into.add(GroupCatalog.COORDINATOR_COMMIT_SECONDS, commits);
         into.add(GroupCatalog.CONSUMER_GROUP_REBALANCES, consumerRebalances);

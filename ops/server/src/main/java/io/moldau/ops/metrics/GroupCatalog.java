@@ -102,6 +102,9 @@ final class GroupCatalog {
             counter("moldau_coordinator_batches_total", "Batches the coordinators wrote.");
     static final MetricDefinition COORDINATOR_RECORDS =
             counter("moldau_coordinator_records_total", "Records the coordinators wrote.");
+    static final MetricDefinition LEADERSHIP_CHECKS = counter(
+            "moldau_coordinator_leadership_checks_total",
+            "Tombstones the coordinators wrote to confirm their leadership.");
     static final MetricDefinition COORDINATOR_FAILURES = counter(
             "moldau_coordinator_failed_operations_total", "Operations whose batch could not be written.", "error");
     static final MetricDefinition COORDINATOR_COMMIT_SECONDS = histogram(
@@ -140,6 +143,7 @@ final class GroupCatalog {
             SHARDS_LOADING,
             COORDINATOR_BATCHES,
             COORDINATOR_RECORDS,
+            LEADERSHIP_CHECKS,
             COORDINATOR_FAILURES,
             COORDINATOR_COMMIT_SECONDS);
 
