@@ -15,10 +15,12 @@ import io.moldau.testing.Await;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewPartitions;
@@ -157,6 +159,65 @@ class QueueRetentionTest {
             Await.until("the hazard", () -> held(it, 1).contains("") || isReduced(jobs));
             assertThat(jobs.logStartOffset()).isZero();
         }
+    }
+
+    @Test
+    void anUnavailableCoordinatorHoldsOnlyTheTopicsThatItsQueuesRead(@TempDir Path directory) throws Exception {
+        try (var it = new QueueCluster(directory, 1)) {
+            it.nodes.addBroker(2).start();
+            it.admin
+                    .createTopics(List.of(
+                            new NewTopic("__share_group_state", Map.of(0, List.of(2))),
+                            new NewTopic("__consumer_offsets", Map.of(0, List.of(1)))))
+                    .all()
+                    .get();
+            List<String> topics = List.of("logs", "jobs", "new");
+            for (String topic : topics) {
+                it.create(topic, List.of(1), Map.of());
+            }
+            for (String group : List.of("jobs", "new", "deleted")) {
+                it.set(GROUP, group, "moldau.share.retry.backoff.ms", "1000");
+            }
+            it.begin("jobs");
+            it.nodes.stop(2);
+
+            try (var worker = it.worker("new")) {
+                Await.until("a member that gets no state", () -> {
+                    worker.poll(Duration.ofMillis(50));
+                    return hasMembers(it, "new");
+                });
+                // In this order, so that the hazard would name the first before the others.
+                for (String topic : topics) {
+                    it.send(topic, 0, JOBS, JOB_BYTES, Map.of());
+                    it.set(TOPIC, topic, "retention.bytes", "1");
+                }
+
+                Await.until("the hazard", Duration.ofMinutes(3), () -> holds(it).contains("new waits"));
+                assertThat(holds(it)).contains("of jobs, new waits").doesNotContain("deleted,");
+                assertThat(List.of("jobs", "new")).noneMatch(topic -> isReduced(partition(it, 1, topic)));
+            }
+        }
+    }
+
+    private static boolean hasMembers(QueueCluster it, String group) throws InterruptedException {
+        try {
+            return !it.admin
+                    .describeShareGroups(List.of(group))
+                    .all()
+                    .get()
+                    .get(group)
+                    .members()
+                    .isEmpty();
+        } catch (ExecutionException _) {
+            return false;
+        }
+    }
+
+    private static String holds(QueueCluster it) {
+        return it.nodes.hazards(1).all().stream()
+                .filter(hazard -> hazard.kind() == Hazard.RETENTION_HELD)
+                .map(Hazards.Raised::text)
+                .collect(Collectors.joining());
     }
 
     @Test

@@ -51,7 +51,8 @@ final class HoldHazards {
                 + " It does not work for a compacted topic, which needs more disk space instead."
                 + (groups.isEmpty()
                         ? ""
-                        : " Topics that never had moldau.queue.headers wait only because of group settings. To give up"
+                        : " Topics that never had moldau.queue.headers wait only for groups with queue settings that"
+                                + " read them, or that this broker cannot describe. To give up"
                                 + " their records, remove the moldau.share.* settings from the groups " + names(groups)
                                 + ", and restart this broker if the hazard stays for over two minutes.");
     }

@@ -31,6 +31,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -209,6 +210,32 @@ public final class QueueHolds implements RemovalGate {
                 .distinct()
                 .map(leader -> send(leader, request))
                 .toList();
+        return CompletableFuture.allOf(responses.toArray(CompletableFuture<?>[]::new))
+                .thenComposeAsync(
+                        _ -> {
+                            responses.forEach(it -> starts.add(it.join()));
+                            return applyWithGroupTopics(due, starts);
+                        },
+                        node.background());
+    }
+
+    /// A topic that would wait only because of group settings need not wait for the groups that do not read it.
+    private CompletableFuture<Void> applyWithGroupTopics(List<Request<Removal>> due, ShareStarts starts) {
+        MetadataImage image = node.image();
+        var groups = new TreeSet<String>();
+        var topics = new TreeSet<String>();
+        for (Request<Removal> it : due) {
+            Set<String> unknown = starts.unknownGroups(it.key().target(), queueGroups(image));
+            if (!unknown.isEmpty() && headers(it.key(), image) == ShareStarts.Headers.UNSET) {
+                groups.addAll(unknown);
+                topics.add(it.key().topic());
+            }
+        }
+        if (groups.isEmpty()) {
+            due.forEach(it -> apply(it, starts));
+            return CompletableFuture.completedFuture(null);
+        }
+        List<CompletableFuture<GroupTopics>> responses = new GroupTopicsClient(node, links).request(groups, topics);
         return CompletableFuture.allOf(responses.toArray(CompletableFuture<?>[]::new))
                 .thenRunAsync(
                         () -> {

@@ -56,7 +56,7 @@ final class ShareStarts {
         /// @param groups those that have unfinished records below the wanted end
         record Known(long end, SortedSet<String> groups) implements Verdict {}
 
-        /// A coordinator has not responded, but no setting suggests that it has a work queue in this partition.
+        /// A coordinator has not responded, but nothing suggests that it has a work queue in this partition.
         ///
         /// @param others the verdict of the other coordinators
         /// @param isMissing whether it would have the state of a group
@@ -69,6 +69,8 @@ final class ShareStarts {
 
     /// By group. Two brokers can report a shard while its leader changes.
     private final Map<Target, Map<String, List<StoredStart>>> starts = new HashMap<>();
+
+    private final List<GroupTopics> groupTopics = new ArrayList<>();
 
     /// @param shardCount the partitions of `__share_group_state`
     ShareStarts(Collection<Target> partitions, int shardCount) {
@@ -100,13 +102,25 @@ final class ShareStarts {
         response.getShardsList().forEach(missingShards::remove);
     }
 
+    void add(GroupTopics topics) {
+        groupTopics.add(topics);
+    }
+
+    /// Those of the groups that may read the partition, and whose state there a missing coordinator would have.
+    SortedSet<String> unknownGroups(Target target, Set<String> groups) {
+        return missingShards.isEmpty()
+                ? new TreeSet<>()
+                : groups.stream()
+                        .filter(it -> isMissing(it, target) || isMissing(it, target.first()))
+                        .filter(it -> groupTopics.stream().noneMatch(topics -> topics.rulesOut(it, target.topicId())))
+                        .collect(Collectors.toCollection(TreeSet::new));
+    }
+
     /// @param queueGroups those whose own settings make them work queues
     Verdict judge(Replica replica, long wantedEnd, Set<String> queueGroups) {
         Target target = replica.target();
         if (!missingShards.isEmpty()) {
-            var unknown = queueGroups.stream()
-                    .filter(it -> isMissing(it, target) || isMissing(it, target.first()))
-                    .collect(Collectors.toCollection(TreeSet::new));
+            var unknown = unknownGroups(target, queueGroups);
             if (replica.headers() != Headers.UNSET || !unknown.isEmpty()) {
                 return new Verdict.Unknown(unknown);
             }
