@@ -24,7 +24,7 @@ final class ParkedKeys {
 
     // A key's records are read when it has fewer than the first number in the window, until it has the second.
     private static final int FEW_RECORDS = 16;
-    private static final int ENOUGH_RECORDS = 64;
+    static final int ENOUGH_RECORDS = 64;
 
     private static final class Key {
         private final int hash;

@@ -2,6 +2,7 @@ package io.moldau.broker.share;
 
 import io.moldau.broker.share.InFlightRecords.Span;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -9,7 +10,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the offsets from which failing keys can become [ParkedKeys]. Pure; owned by a [QueueIntake].
+/// Finds the offsets from which failing or slow keys can become [ParkedKeys]. Pure; owned by a [QueueIntake].
 ///
 /// From there on, no record of the key may have been delivered or finished. The window cannot show that: a record can
 /// expire while it is blocked, a delayed one can pass earlier ones, and a load forgets the keys of finished records. So
@@ -44,11 +45,11 @@ final class ParkingSurvey {
         return !candidates.isEmpty();
     }
 
-    /// Chooses the failing keys that would free the most places. Too slow for each delivery.
-    void begin() {
+    /// Chooses those of the keys that would free the most places. Too slow for each delivery.
+    void begin(Collection<Integer> keys) {
         record Choice(int hash, long from, int places) {}
         var choices = new ArrayList<Choice>();
-        for (int hash : window.failingKeys()) {
+        for (int hash : keys) {
             List<QueuedRecord> waiting = window.waitingFrom(hash, parked.floor(hash));
             // Keys with a few records must not use up the number that can be parked.
             if ((long) waiting.size() * ParkedKeys.MAX_KEYS >= window.size()) {

@@ -4,6 +4,7 @@ import io.moldau.broker.share.InFlightRecords.Span;
 import io.moldau.broker.share.QueueRecords.Now;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -28,7 +29,7 @@ final class QueueIntake {
 
     private static final int MAX_SCAN = 2_048;
 
-    /// Between two searches of a full window for failing keys.
+    /// Between two searches of a full window for failing or slow keys.
     private static final long SEARCH_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final QueueSettings settings;
@@ -36,6 +37,7 @@ final class QueueIntake {
     private final QueueWindow window;
     private final ParkedKeys parked;
     private final ParkingSurvey survey;
+    private final SlowKeys slowKeys;
 
     /// Adds a record to the window, at a time in nanoseconds.
     private final ObjLongConsumer<QueuedRecord> entry;
@@ -81,6 +83,7 @@ final class QueueIntake {
         QueueState.Parked storedKeys = loaded.state().parked();
         this.parked = new ParkedKeys(storedKeys, start, logEnd, window);
         this.survey = new ParkingSurvey(window, parked);
+        this.slowKeys = new SlowKeys(window);
         for (RecordRun run : storedKeys == null ? loaded.runs() : storedKeys.runs()) {
             if (run.last() >= start && run.first() < logEnd) {
                 restored.put(run.first(), run.between(run.first(), Math.min(run.last(), logEnd - 1)));
@@ -330,22 +333,26 @@ final class QueueIntake {
         return parked;
     }
 
-    /// Begins a survey if failing records have half of a window that keeps others out. Healthy backlogs are left
-    /// alone, because parked records are read up to three times and make every write larger.
+    /// Begins a survey if failing records have half of a window that keeps others out, or it has [SlowKeys]. Other
+    /// backlogs are left alone, because parked records are read up to three times and make every write larger.
     ///
     /// @return whether keys were parked
     boolean reviewParking(long readableEnd, Now now) {
         if (survey.isRunning()) {
             return parkSurveyed();
         }
-        if (settings.keyOrder()
-                && !idle
-                && (lastSearch == null || now.nanos() - lastSearch.nanos() >= SEARCH_NANOS)
-                && (keepsOutUnread(readableEnd) || keepsOutDue(now.ms()))) {
+        if (!settings.keyOrder() || idle || (lastSearch != null && now.nanos() - lastSearch.nanos() < SEARCH_NANOS)) {
+            return false;
+        }
+        boolean full = keepsOutUnread(readableEnd) || keepsOutDue(now.ms());
+        // A slow key frees places one by one, and while it has a ready record no scan fills so few.
+        if (full || (position < readableEnd && room(scanLimit()) < MIN_UNFINISHED)) {
             lastSearch = now;
-            if (window.countFailing() * 2 >= window.size()) {
-                survey.begin();
+            var keys = new LinkedHashSet<>(slowKeys.sample(now.nanos()));
+            if (full && window.countFailing() * 2 >= window.size()) {
+                keys.addAll(window.failingKeys());
             }
+            survey.begin(keys);
         }
         return false;
     }

@@ -152,6 +152,22 @@ final class QueueWindow {
         return first != null && first.isRetried();
     }
 
+    /// Too slow for each delivery.
+    List<Integer> keysWithAtLeast(int records) {
+        return lastOfKey.keySet().stream()
+                .filter(key -> countOfKey(key, records) == records)
+                .toList();
+    }
+
+    /// In the order of delivery.
+    List<QueuedRecord> ofKey(int key) {
+        var records = new ArrayList<QueuedRecord>();
+        for (QueuedRecord it = lastOfKey.get(key); it != null; it = it.earlierOfKey) {
+            records.add(it);
+        }
+        return records.reversed();
+    }
+
     /// @param most it counts no further
     int countOfKey(int key, int most) {
         int count = 0;

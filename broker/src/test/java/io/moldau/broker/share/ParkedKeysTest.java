@@ -77,6 +77,51 @@ class ParkedKeysTest {
         assertThat(queue.state().parked()).isNull();
     }
 
+    @ParameterizedTest
+    @CsvSource({"100000, -1, true", "100000, 0, true", "0, -1, true", "0, 0, true", "100000, -1, false"})
+    void aSlowKeyHoldsUpOnlyItself(long windowRecords, long dueMs, boolean lockedMeanwhile) {
+        queue = new ModelQueue(ORDERED, windowRecords, PLENTY);
+        for (int i = 0; i < 20_000; i++) {
+            queue.append(1, dueMs, RecordFacts.NEVER);
+        }
+        queue.append(2, dueMs, RecordFacts.NEVER);
+
+        var accepted = new ArrayList<Long>();
+        for (int second = 0; second < 100; second++) {
+            List<RecordFacts> taken = lockedMeanwhile ? queue.take() : List.of();
+            for (int step = 0; step < 40; step++) {
+                queue.nowMs += 25;
+                queue.step(step % 4);
+            }
+            taken = lockedMeanwhile ? taken : queue.take();
+            queue.acknowledge(taken, _ -> Acknowledgement.ACCEPT);
+            taken.forEach(it -> accepted.add(it.offset()));
+        }
+
+        assertThat(accepted.remove(20_000L)).as("the other key").isTrue();
+        queue.reload();
+        accepted.addAll(run(300, _ -> false));
+        assertThat(accepted).hasSizeGreaterThan(350).isEqualTo(offsets(0, accepted.size()));
+    }
+
+    @Test
+    void aLongBacklogIsNotParkedIfItsKeyIsFastOrItHasManyKeys() {
+        queue = new ModelQueue(ORDERED, 0, PLENTY);
+        queue.append(1, 2_000);
+        assertThat(run(500, _ -> false)).hasSize(500);
+        assertThat(queue.state().parked()).isNull();
+
+        queue = new ModelQueue(ORDERED, PLENTY, PLENTY);
+        for (int i = 0; i < 30_000; i++) {
+            queue.append(1 + i % 50, 1);
+        }
+        for (int second = 0; second < 50; second++) {
+            queue.nowMs += 900;
+            run(1, _ -> false);
+        }
+        assertThat(queue.state().parked()).isNull();
+    }
+
     @Test
     void aWindowThatNoLongerFitsIntoMemoryIsParkedAfterALoad() {
         queue = new ModelQueue(ORDERED, 10_000, PLENTY);
