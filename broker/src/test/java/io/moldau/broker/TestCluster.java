@@ -4,6 +4,7 @@ import io.moldau.broker.config.NodeConfig;
 import io.moldau.common.Endpoint;
 import io.moldau.common.FaultHandler;
 import io.moldau.common.hazard.Hazards;
+import io.moldau.common.memory.MemoryBudget;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.testing.FreePorts;
 import java.io.IOException;
@@ -31,6 +32,7 @@ final class TestCluster implements AutoCloseable {
     private final Map<Integer, Node> nodes = new ConcurrentHashMap<>();
     private final Map<Integer, Hazards> hazards = new ConcurrentHashMap<>();
     private final Map<Integer, LogStorage> storages = new HashMap<>();
+    private final Map<Integer, MemoryBudget> budgets = new HashMap<>();
     private final FaultHandler.Recording faults = new FaultHandler.Recording();
 
     TestCluster(Path directory) {
@@ -95,6 +97,12 @@ final class TestCluster implements AutoCloseable {
         return this;
     }
 
+    /// The node is to size its memory shares by this budget.
+    TestCluster memory(int id, MemoryBudget budget) {
+        budgets.put(id, budget);
+        return this;
+    }
+
     /// Starts all that do not run, and waits until they serve.
     TestCluster start() throws InterruptedException {
         List<CompletableFuture<Void>> starts = settings.keySet().stream()
@@ -111,6 +119,9 @@ final class TestCluster implements AutoCloseable {
     /// Starts one and does not wait until it serves.
     Node begin(int id) {
         NodeServices services = NodeServices.real().withFaults(faults);
+        if (budgets.get(id) instanceof MemoryBudget budget) {
+            services = services.withMemory(budget);
+        }
         hazards.put(id, services.hazards());
         LogStorage storage = storages.get(id);
         Node node = Node.start(

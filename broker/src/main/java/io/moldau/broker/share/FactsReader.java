@@ -29,6 +29,22 @@ final class FactsReader implements RecordScan.HeaderSink, RecordScan.KeySink {
         this.filters = !settings.filter().equals(HeaderFilter.ALL);
     }
 
+    /// Whether [#withoutBody] is enough for the group.
+    boolean needsNoBody() {
+        return !readsHeaders && !readsKeys && !filters;
+    }
+
+    /// For an offset of a batch whose records cannot be read.
+    ///
+    /// @param timestampMs the batch's latest, so that no record expires early
+    RecordFacts withoutBody(long offset, long timestampMs) {
+        return new RecordFacts(offset, 0, 0, timestampMs, -1, endOfTtl(timestampMs));
+    }
+
+    private long endOfTtl(long sinceMs) {
+        return settings.ttlMs() > 0 && sinceMs >= 0 ? Durations.plus(sinceMs, settings.ttlMs()) : RecordFacts.NEVER;
+    }
+
     /// Reads the body of the scan's record.
     ///
     /// @return null if it is not for the group
@@ -45,10 +61,7 @@ final class FactsReader implements RecordScan.HeaderSink, RecordScan.KeySink {
         long dueMs = headers.dueMs(timestamp);
         long expiresMs =
                 headers.expiresMs(timestamp) == QueueHeaders.NONE ? RecordFacts.NEVER : headers.expiresMs(timestamp);
-        long sinceMs = Math.max(timestamp, dueMs);
-        if (settings.ttlMs() > 0 && sinceMs >= 0) {
-            expiresMs = Math.min(expiresMs, Durations.plus(sinceMs, settings.ttlMs()));
-        }
+        expiresMs = Math.min(expiresMs, endOfTtl(Math.max(timestamp, dueMs)));
         int key = readsKeys && record.hasKey() ? (hash == 0 ? 1 : hash) : 0;
         return new RecordFacts(record.offset(), record.recordSize(), key, timestamp, dueMs, expiresMs);
     }

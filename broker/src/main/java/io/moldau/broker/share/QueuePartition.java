@@ -309,6 +309,7 @@ public final class QueuePartition {
         }
         RecordFacts.Scan scan = null;
         String problem = null;
+        long oversizedEnd = -1;
         long pauseNanos = FAILED_READ_NANOS;
         try {
             scan = switch (read.pass()) {
@@ -321,15 +322,16 @@ public final class QueuePartition {
             problem = scan == null && owner.partition().tier().isRemote(from)
                     ? "tiered storage does not return it"
                     : null;
-        } catch (IOException | ApiException | MalformedMessageException e) {
+        } catch (IOException | ApiException | MalformedMessageException | OversizedBatchException e) {
             problem = String.valueOf(e.getMessage());
+            oversizedEnd = e instanceof OversizedBatchException batch ? batch.nextOffset() : -1;
             failed(from, problem);
         } finally {
             // The topic may have got its due times while these records were produced.
             owner.checkSettings();
             apply(scan, read.pass(), pauseNanos);
         }
-        stall(read.pass()).update(from, problem, shared.time().nanoseconds());
+        stall(read.pass()).update(from, problem, oversizedEnd, shared.time().nanoseconds());
     }
 
     /// Under the monitor. The share's monitor keeps other partitions from taking the same memory meanwhile.

@@ -142,7 +142,7 @@ final class QueueReader {
         var scan = new Scanning(from, end, most, facts, kind);
         try {
             read.forEach(scan);
-        } catch (IOException | ApiException | DecompressionLimitException e) {
+        } catch (IOException | ApiException | OversizedBatchException e) {
             // The records before a bad batch are delivered; the next scan begins with it.
             if (scan.next == from) {
                 throw e;
@@ -182,7 +182,12 @@ final class QueueReader {
                     return false;
                 }
             } catch (DecompressionLimitException e) {
-                throw e;
+                if (!facts.needsNoBody()) {
+                    throw new OversizedBatchException(e, batch.nextOffset());
+                }
+                if (!addOffsets(batch)) {
+                    return false;
+                }
             } catch (MalformedMessageException e) {
                 // Its checksum is right, so no repair would change it.
                 LOG.warn(
@@ -194,6 +199,17 @@ final class QueueReader {
             }
             next = Math.max(next, batch.nextOffset());
             return next < end && found.size() < most;
+        }
+
+        /// The batch is delivered as it is stored, since a consumer may have more memory than this node.
+        private boolean addOffsets(RecordBatch batch) {
+            for (next = Math.max(next, batch.baseOffset()); next <= batch.lastOffset(); next++) {
+                if (next >= end || found.size() == most) {
+                    return false;
+                }
+                found.add(facts.withoutBody(next, batch.maxTimestamp()));
+            }
+            return true;
         }
 
         private boolean readAll(RecordScan records) {

@@ -6,6 +6,7 @@ import io.moldau.log.BatchReader;
 import io.moldau.wire.protocol.RecordBytes;
 import io.moldau.wire.record.BatchPayload;
 import io.moldau.wire.record.Compression;
+import io.moldau.wire.record.DecompressionLimitException;
 import io.moldau.wire.record.RecordBatch;
 import io.moldau.wire.record.RecordScan;
 import io.moldau.wire.record.RewrittenBatch;
@@ -93,6 +94,9 @@ final class QueueResponse extends OutputStream {
         try (reader) {
             select(batch, reader.open(batch, payload));
             complete = true;
+        } catch (DecompressionLimitException _) {
+            // Like a record that does not fit, it is sent as it is stored, in a delivery of its own.
+            full = true;
         } finally {
             if (!complete) {
                 out.position(start);
