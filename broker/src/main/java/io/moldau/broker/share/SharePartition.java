@@ -133,6 +133,9 @@ public final class SharePartition implements PartitionWatcher {
     /// Offsets can be reset while a group has no members, so a partition that stayed loaded checks that first.
     private boolean validating;
 
+    /// A new group gets no record until its start is stored. The next leader could otherwise begin after that record.
+    private boolean awaitsStart;
+
     private @Nullable TimerTask lingering;
     private @Nullable Answer failure;
     private int users;
@@ -289,7 +292,7 @@ public final class SharePartition implements PartitionWatcher {
 
     /// Under the monitor.
     boolean delivers() {
-        return !isStopping() && !validating;
+        return !isStopping() && !validating && !awaitsStart;
     }
 
     void leave() {
@@ -466,6 +469,7 @@ public final class SharePartition implements PartitionWatcher {
             }
             queueSettings = wanted;
             revision = seen;
+            awaitsStart = isNew;
             boolean truncates = stored.begin(found, logEnd);
             if (isNew || (queue != null && (truncates || found.queue().sequence() == 0))) {
                 // Else the next leader would look for a beginning again, and find another one.
@@ -534,7 +538,8 @@ public final class SharePartition implements PartitionWatcher {
         synchronized (this) {
             writing = false;
             failedWrites = answer.error() == Errors.NONE ? 0 : failedWrites + 1;
-            if (owesWrite() && !retryScheduled) {
+            awaitsStart &= answer.error() != Errors.NONE;
+            if ((owesWrite() || awaitsStart) && !retryScheduled) {
                 retryScheduled = true;
                 retrySoon(this::writeAgain);
             }
@@ -573,7 +578,7 @@ public final class SharePartition implements PartitionWatcher {
     private void writeAgain() {
         synchronized (this) {
             retryScheduled = false;
-            if (owesWrite() && !writing) {
+            if ((owesWrite() || awaitsStart) && !writing) {
                 unwritten.add(new Unwritten(null, List.of(), new CompletableFuture<>()));
             }
         }

@@ -31,10 +31,22 @@ public final class MemoryShareState implements ShareGroupState {
 
     private final Map<Key, Kept> all = new HashMap<>();
     private Errors failure = Errors.NONE;
+    private Errors writeFailure = Errors.NONE;
+    private int failedWrites;
 
     /// All requests fail that way from now on; NONE ends it.
     public synchronized void fail(Errors error) {
         failure = error;
+    }
+
+    /// As [#fail], for writes alone.
+    public synchronized void failWrites(Errors error) {
+        writeFailure = error;
+    }
+
+    /// How many writes have failed by [#failWrites].
+    public synchronized int failedWrites() {
+        return failedWrites;
     }
 
     /// What is stored of a record in the only partition of a topic; 0 if nothing.
@@ -94,6 +106,10 @@ public final class MemoryShareState implements ShareGroupState {
         Errors error = failure != Errors.NONE
                 ? failure
                 : news.leaderEpoch() < kept.leaderEpoch ? Errors.FENCED_LEADER_EPOCH : Errors.NONE;
+        if (writeFailure != Errors.NONE) {
+            error = writeFailure;
+            failedWrites++;
+        }
         if (error == Errors.NONE) {
             kept.start = news.startOffset();
             for (var batch : news.stateBatches()) {

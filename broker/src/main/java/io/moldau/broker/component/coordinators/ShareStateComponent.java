@@ -19,14 +19,10 @@ import io.moldau.broker.peer.PeerBrokerRequests;
 import io.moldau.broker.request.RequestRouter;
 import io.moldau.common.ApiException;
 import io.moldau.common.TopicPartition;
-import io.moldau.log.storage.StorageException;
 import io.moldau.wire.protocol.Message;
 import io.moldau.wire.record.Compression;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,14 +44,9 @@ public final class ShareStateComponent implements Component {
     private final PartitionCoordinatorLog log;
     private final ShareCoordinator coordinator;
     private final CoordinatedShareState state;
-    private final Set<Integer> awaitingFsync = ConcurrentHashMap.newKeySet();
-
-    /// Of its own, because fsyncs that hang would take all background threads.
-    private final Executor fsyncThread;
 
     public ShareStateComponent(NodeContext node, CoordinatorBase base) {
         this.config = node.config();
-        this.fsyncThread = node.tasks().pool("share-fsync", 1);
         this.node = node;
         this.log = new PartitionCoordinatorLog(base.partitions());
         this.coordinator = node.closings().opened("share coordinator", makeCoordinator(base));
@@ -87,28 +78,15 @@ public final class ShareStateComponent implements Component {
                         config.get(ShareCoordinatorKeys.WRITE_TIMEOUT_MS)),
                 node::image,
                 (partition, offset) -> node.background().execute(() -> prune(partition, offset)),
-                this::fsyncSoon,
+                new StartFsyncs(new StartFsyncs.Services(
+                        partition -> log.fsync(new TopicPartition(ShareStateTopic.NAME, partition)),
+                        node.tasks().pool("share-fsync", 1),
+                        node.background(),
+                        node.time(),
+                        node.timer(),
+                        config.get(ShareCoordinatorKeys.WRITE_TIMEOUT_MS))),
                 config.get(ShareCoordinatorKeys.STATE_TOPIC_NUM_PARTITIONS),
                 base.memories().shareStates);
-    }
-
-    private void fsyncSoon(int partition) {
-        if (awaitingFsync.add(partition)) {
-            fsyncThread.execute(() -> fsync(partition));
-        }
-    }
-
-    private void fsync(int partition) {
-        awaitingFsync.remove(partition);
-        try {
-            log.fsync(new TopicPartition(ShareStateTopic.NAME, partition));
-        } catch (ApiException | StorageException e) {
-            LOG.info(
-                    "Cannot fsync the start of a share group partition={}-{} error={}",
-                    ShareStateTopic.NAME,
-                    partition,
-                    e.getMessage());
-        }
     }
 
     private void prune(int partition, long offset) {

@@ -37,6 +37,13 @@ public final class ShareCoordinator implements AutoCloseable {
         void deleteBefore(int partition, long offset);
     }
 
+    /// Fsyncs a partition of [ShareStateTopic#NAME]. Called inside a shard, so it must hand the work on.
+    @FunctionalInterface
+    public interface Fsync {
+        /// @param done runs once, on any thread, also if the fsync fails or takes too long
+        void fsync(int partition, Runnable done);
+    }
+
     /// @param queue the state of a work queue; empty for a plain group
     public record Start(long offset, ByteString queue) {}
 
@@ -67,13 +74,31 @@ public final class ShareCoordinator implements AutoCloseable {
         this(config, services, image, pruner, _ -> {}, defaultPartitions, memory);
     }
 
-    /// @param fsync of a partition of [ShareStateTopic#NAME]; called inside a shard, so it must hand the work on
+    /// @param fsync of a partition of [ShareStateTopic#NAME]; no response waits for it
     public ShareCoordinator(
             ShareCoordinatorConfig config,
             CoordinatorRuntime.Services services,
             Supplier<MetadataImage> image,
             Pruner pruner,
             IntConsumer fsync,
+            int defaultPartitions,
+            CoordinatorMemory memory) {
+        this(config, services, image, pruner, withoutWaiting(fsync), defaultPartitions, memory);
+    }
+
+    private static Fsync withoutWaiting(IntConsumer fsync) {
+        return (partition, done) -> {
+            fsync.accept(partition);
+            done.run();
+        };
+    }
+
+    public ShareCoordinator(
+            ShareCoordinatorConfig config,
+            CoordinatorRuntime.Services services,
+            Supplier<MetadataImage> image,
+            Pruner pruner,
+            Fsync fsync,
             int defaultPartitions,
             CoordinatorMemory memory) {
         this.image = image;
@@ -85,7 +110,7 @@ public final class ShareCoordinator implements AutoCloseable {
                         config,
                         (topicId, index) -> image.get().liveOrTrashed(topicId, index) != null,
                         offset -> pruner.deleteBefore(partition, offset),
-                        () -> fsync.accept(partition),
+                        done -> fsync.fsync(partition, done),
                         memory),
                 services);
     }

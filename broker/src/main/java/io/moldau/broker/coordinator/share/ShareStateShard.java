@@ -36,6 +36,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +61,7 @@ final class ShareStateShard implements CoordinatorShard {
     private final ShareCoordinatorConfig config;
     private final Partitions partitions;
     private final LongConsumer prune;
-    private final Runnable fsync;
+    private final Consumer<Runnable> fsync;
     private final Timeline timeline = new Timeline();
     private final TimelineMap<SharePartitionKey, ShareState> states;
     private final ShardMemory memory;
@@ -71,15 +72,15 @@ final class ShareStateShard implements CoordinatorShard {
 
     /// @param prune is told below which offset the log is not needed
     ShareStateShard(ShareCoordinatorConfig config, Partitions partitions, LongConsumer prune) {
-        this(config, partitions, prune, () -> {}, CoordinatorMemory.unlimited());
+        this(config, partitions, prune, Runnable::run, CoordinatorMemory.unlimited());
     }
 
-    /// @param fsync has the log fsynced soon
+    /// @param fsync has the log fsynced, and then runs its argument on any thread
     ShareStateShard(
             ShareCoordinatorConfig config,
             Partitions partitions,
             LongConsumer prune,
-            Runnable fsync,
+            Consumer<Runnable> fsync,
             CoordinatorMemory nodeMemory) {
         this.fsync = fsync;
         this.memory = new ShardMemory(nodeMemory);
@@ -231,10 +232,7 @@ final class ShareStateShard implements CoordinatorShard {
     /// For the record that says where a group begins. If a power loss takes a later one, records are delivered again;
     /// without this one, the group would begin again at the log's end. A timed-out write is in the log too.
     private <A> Reply<A> withFsync(Reply<A> reply) {
-        return result -> {
-            fsync.run();
-            reply.complete(result);
-        };
+        return result -> fsync.accept(() -> reply.complete(result));
     }
 
     /// Tells the state to the leader of the partition. From here on leaders of earlier epochs are fenced.

@@ -499,6 +499,27 @@ class ShareFetchTest {
         assertThat(figures.ready()).isEqualTo(ready);
     }
 
+    /// Otherwise the next leader would begin at the log's end, after the delivered records.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNewGroupGetsNoRecordBeforeItsStartIsStored(boolean queue) {
+        node.shareSettings.queue = queue ? keyOrder() : QueueSettings.NONE;
+        node.shareSettings.offsetReset = new OffsetReset.Latest();
+        node.shareSettings.hasOffsetReset = true;
+        node.shareState.failWrites(Errors.COORDINATOR_NOT_AVAILABLE);
+        assertThat(acquired(only(call(request("a", 0).setMaxWaitMs(0))))).isEmpty();
+        Await.until("the first write", () -> node.shareState.failedWrites() > 0);
+        produce(1);
+
+        // Other writes are given up after ten attempts.
+        Await.until("eleven writes", () -> node.shareState.failedWrites() > 10 || queue);
+        assertThat(call(request("a", 1).setMaxWaitMs(200)).responses()).isEmpty();
+
+        node.shareState.failWrites(Errors.NONE);
+        assertThat(fetch("a", 2)).containsExactly("0-0 x1");
+        assertThat(node.shareState.startOffset("g", topicId)).isZero();
+    }
+
     @Test
     void waitsForACoordinatorThatCannotBeHad() {
         produce(1);

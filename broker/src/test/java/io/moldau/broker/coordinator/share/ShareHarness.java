@@ -2,12 +2,16 @@ package io.moldau.broker.coordinator.share;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.coordinator.runtime.CoordinatorMemory;
 import io.moldau.broker.coordinator.runtime.ShardHarness;
 import io.moldau.common.Uuid;
 import io.moldau.wire.protocol.Message;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// One [ShareStateShard] with what is around it: topics that exist or not, and a log that is deleted as it says.
@@ -39,19 +43,29 @@ final class ShareHarness {
     private final Set<Uuid> topics = new HashSet<>(Set.of(TOPIC));
     private final ShardHarness<ShareStateShard> shell;
     private long needed = -1;
+    private Consumer<Runnable> fsync = Runnable::run;
 
     ShareHarness(ShareCoordinatorConfig config) {
         this.shell = new ShardHarness<>(
                 () -> new ShareStateShard(
                         config,
                         (topic, partition) -> topics.contains(topic) && partition < PARTITIONS,
-                        offset -> needed = offset),
+                        offset -> needed = offset,
+                        done -> fsync.accept(done),
+                        CoordinatorMemory.unlimited()),
                 new ShareRecordDecoder(),
                 (shard, now) -> shard.forgetDeletedTopics());
     }
 
     ShardHarness<ShareStateShard> shell() {
         return shell;
+    }
+
+    /// @return gets what is to run after each fsync from now on
+    List<Runnable> holdFsyncs() {
+        var held = new ArrayList<Runnable>();
+        fsync = held::add;
+        return held;
     }
 
     void createTopic(Uuid topic) {

@@ -44,6 +44,20 @@ class ShareStateShardTest {
     }
 
     @Test
+    void onlyTheResponseToAGroupsStartWaitsForAnFsync() {
+        initialize(p1);
+        share.ask(ShareStateApi.INITIALIZE, p0.initialize(0, -1)).get();
+        var fsyncs = share.holdFsyncs();
+
+        var start = share.ask(ShareStateApi.WRITE, p0.write(0, 0, 5, 0));
+        write(p1, 0);
+
+        assertThat(start.isThere()).isFalse();
+        fsyncs.forEach(Runnable::run);
+        assertThat(ShareStateApi.WRITE.error(start.get())).isEqualTo(Errors.NONE);
+    }
+
+    @Test
     void afterSoManyUpdatesComesASnapshot() {
         initialize(p0);
         for (int i = 0; i < 8; i++) {
