@@ -29,6 +29,7 @@ final class QueueCluster implements AutoCloseable {
 
     final TestCluster nodes;
     final Admin admin;
+    private final Path store;
 
     /// Node 1 is the controller, and has the internal topics.
     static QueueCluster withOneCoordinator(Path directory, int count) throws Exception {
@@ -46,14 +47,10 @@ final class QueueCluster implements AutoCloseable {
     }
 
     QueueCluster(Path directory, int count) throws IOException, InterruptedException {
-        Path store = Files.createDirectories(directory.resolve("store"));
+        store = Files.createDirectories(directory.resolve("store"));
         nodes = TestCluster.combined(directory, count);
         for (int id = 1; id <= count; id++) {
-            nodes.set(id, "remote.log.storage.system.enable", "true")
-                    .set(id, "moldau.store.url", "file:" + store)
-                    .set(id, "remote.log.manager.task.interval.ms", "100")
-                    .set(id, "log.retention.check.interval.ms", "100")
-                    .set(id, "log.initial.task.delay.ms", "0")
+            enableTier(id)
                     .set(id, "log.cleaner.backoff.ms", "100")
                     .set(id, "offsets.topic.num.partitions", "1")
                     .set(id, "share.coordinator.state.topic.num.partitions", "3")
@@ -62,6 +59,20 @@ final class QueueCluster implements AutoCloseable {
                     .set(id, "group.share.assignment.interval.ms", "0");
         }
         admin = Admin.create(Map.of("bootstrap.servers", nodes.start().bootstrapServers()));
+    }
+
+    /// Not started yet.
+    void addTieredBroker(int id) throws IOException {
+        nodes.addBroker(id);
+        enableTier(id);
+    }
+
+    private TestCluster enableTier(int id) {
+        return nodes.set(id, "remote.log.storage.system.enable", "true")
+                .set(id, "moldau.store.url", "file:" + store)
+                .set(id, "remote.log.manager.task.interval.ms", "100")
+                .set(id, "log.retention.check.interval.ms", "100")
+                .set(id, "log.initial.task.delay.ms", "0");
     }
 
     void create(String topic, List<Integer> replicas, Map<String, String> settings) throws Exception {

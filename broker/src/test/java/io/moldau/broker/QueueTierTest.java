@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.common.TopicPartition;
+import io.moldau.common.hazard.Hazard;
 import io.moldau.common.memory.MemoryShare;
 import io.moldau.common.memory.MemoryUse;
 import io.moldau.testing.Await;
@@ -18,15 +19,18 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.atomic.DoubleAdder;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What a work queue downloads for delayed jobs that lie scattered over a tier which is larger than the cache.
+/// Work queues on a tier: what they download for scattered delayed jobs, and where they resume after an election.
 @RunsIn(Part.CI)
 class QueueTierTest {
     private static final String JOBS = "jobs";
@@ -38,6 +42,60 @@ class QueueTierTest {
     @Test
     void delayedJobsDownloadTheLogAtMostTwiceMore() throws Exception {
         assertDownloads(300, 4);
+    }
+
+    /// The share coordinator is down until the new leader's local log, and so its epochs, begin after the divergence.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aQueueFindsADivergenceThatIsOnlyInTheTier(boolean expired) throws Exception {
+        try (var it = new QueueCluster(directory, 1)) {
+            it.addTieredBroker(2);
+            it.addTieredBroker(3);
+            it.nodes.start();
+            it.admin
+                    .createTopics(List.of(
+                            new NewTopic("__share_group_state", Map.of(0, List.of(2))),
+                            new NewTopic("__consumer_offsets", Map.of(0, List.of(1)))))
+                    .all()
+                    .get();
+            it.create(
+                    JOBS,
+                    List.of(2, 3),
+                    Map.of(
+                            HEADERS, "true",
+                            "remote.storage.enable", "true",
+                            "local.retention.bytes", "1",
+                            "min.insync.replicas", "1",
+                            "unclean.leader.election.enable", "true"));
+            it.begin(JOBS);
+            it.nodes.stop(3);
+            it.send(JOBS, "lost-1", "lost-2", "lost-3");
+            it.assertDelivers(JOBS, List.of("lost-1", "lost-2", "lost-3"));
+            it.nodes.stop(2);
+            it.nodes.begin(3);
+            List<String> jobs = IntStream.range(0, 7).mapToObj(i -> "new-" + i).toList();
+            it.send(JOBS, 0, jobs, 600_000, Map.of());
+            var log = Objects.requireNonNull(it.nodes.node(3).logDirs().get(new TopicPartition(JOBS, 0)));
+            Await.until("local deletion", () -> log.view().localLogStartOffset() > 4);
+            if (expired) {
+                it.set(ConfigResource.Type.TOPIC, JOBS, "retention.bytes", "1");
+            }
+
+            it.nodes.begin(2);
+
+            if (expired) {
+                Await.until("the queue's hold", () -> it.nodes.hazards(3).all().stream()
+                        .anyMatch(hazard -> hazard.kind() == Hazard.RETENTION_HELD
+                                && hazard.subject().equals(JOBS)));
+            }
+            it.assertDelivers(JOBS, jobs);
+            if (expired) {
+                var partition = Objects.requireNonNull(it.nodes.node(3).view().broker())
+                        .partitions()
+                        .online(new TopicPartition(JOBS, 0));
+                Await.until("retention", () -> partition.logStartOffset() > 4);
+            }
+        }
     }
 
     /// These need their prefetch to end before they are due.

@@ -293,6 +293,25 @@ final class QueueReader {
         }
     }
 
+    /// As [DivergenceSearch.Batches].
+    DivergenceSearch.@Nullable Batch batchAt(long offset) throws IOException {
+        FetchedRecords read = records(reader(FetchIsolation.HIGH_WATERMARK).readScattered(offset, 1));
+        if (read == null) {
+            return null;
+        }
+        var first = new ArrayList<DivergenceSearch.Batch>(1);
+        try {
+            read.forEach((batch, _, _) -> {
+                first.add(new DivergenceSearch.Batch(
+                        batch.baseOffset(), batch.nextOffset(), batch.partitionLeaderEpoch()));
+                return false;
+            });
+        } finally {
+            read.release();
+        }
+        return first.getFirst();
+    }
+
     int averageRecordBytes() {
         return averageRecordBytes;
     }

@@ -2,6 +2,7 @@ package io.moldau.broker.share;
 
 import io.moldau.broker.replica.FetchIsolation;
 import io.moldau.common.MoldauVersion;
+import io.moldau.common.TopicPartition;
 import java.time.Duration;
 
 /// What a share group's settings come to now. Any thread.
@@ -25,6 +26,9 @@ public interface ShareGroupSettings {
 
     /// The cluster's level of `moldau.version`.
     MoldauVersion level();
+
+    /// The first leader epoch after the partition's last unclean election; 0 if none is known.
+    int uncleanEpoch(TopicPartition partition);
 
     /// `share.record.lock.duration.ms`
     int recordLockDurationMs(String groupId);

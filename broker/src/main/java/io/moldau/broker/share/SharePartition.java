@@ -124,6 +124,7 @@ public final class SharePartition implements PartitionWatcher {
     private volatile QueueSettings queueSettings = QueueSettings.NONE;
 
     private volatile LeaderEpochHistory recentEpochs = LeaderEpochHistory.EMPTY;
+    private volatile @Nullable DivergenceSearch divergence;
     private volatile boolean readsCommitted;
     private volatile @Nullable Object revision;
 
@@ -407,12 +408,42 @@ public final class SharePartition implements PartitionWatcher {
             LeaderEpochHistory epochs = partition.log().leaderEpochs();
             WriterPosition writer = state.queue().writtenAt();
             validEnd = writer == null ? logEnd : writer.validEnd(state.startOffset(), epochs, logEnd);
+            long unverifiedEnd = writer == null || isPlain(wantedSettings(), state)
+                    ? 0
+                    : writer.unverifiedEnd(state.startOffset(), epochs, logEnd, uncleanEpoch());
+            if (writer != null && unverifiedEnd > partition.logStartOffset()) {
+                validEnd = Math.min(validEnd, divergenceInTier(writer, unverifiedEnd));
+            }
             recentEpochs = WriterPosition.recent(epochs, leaderEpoch, logEnd);
-        } catch (ApiException | StorageException e) {
+        } catch (IOException | ApiException | StorageException | MalformedMessageException e) {
             loadLater(String.valueOf(e.getMessage()));
             return;
         }
         begin(state, validEnd, isNew);
+    }
+
+    private int uncleanEpoch() {
+        return services.settings().uncleanEpoch(partition.topicPartition());
+    }
+
+    /// @return see [DivergenceSearch#result]
+    /// @throws IOException also while a batch is being downloaded
+    private long divergenceInTier(WriterPosition writer, long end) throws IOException {
+        DivergenceSearch search = divergence;
+        if (search == null) {
+            LOG.info("A work queue waits to compare its state with the tier after an unclean election key={}", key);
+            search = new DivergenceSearch(writer.epochs().latestEpoch(), end);
+            divergence = search;
+        }
+        var reader = QueueReader.ofLeader(partition, services.queues().buffers(), services.counters());
+        if (!search.advance(partition.logStartOffset(), reader::batchAt)) {
+            throw new IOException("a batch is being downloaded");
+        }
+        return search.result();
+    }
+
+    private static boolean isPlain(QueueSettings wanted, StoredState.Loaded.Found found) {
+        return wanted.isPlain() && found.queue().delays() == null && found.queue().parked() == null;
     }
 
     private void loadLater(String reason) {
@@ -442,9 +473,9 @@ public final class SharePartition implements PartitionWatcher {
         QueueSettings wanted = wantedSettings();
         readsCommitted = services.settings().isReadCommitted(key.groupId());
         long logStart = partition.logStartOffset();
-        boolean isPlain = wanted.isPlain()
-                && found.queue().delays() == null
-                && found.queue().parked() == null;
+        boolean isPlain = isPlain(wanted, found);
+        // Retention distrusts such a position once the log's epochs no longer reach back to it.
+        boolean outdated = found.queue().writtenAt() instanceof WriterPosition writer && writer.precedes(uncleanEpoch());
         // A plain group does not update what it stored as a work queue.
         long logEnd = isPlain ? partition.logEndOffset() : validEnd;
         long start = Math.clamp(found.startOffset(), logStart, Math.max(logStart, logEnd));
@@ -471,7 +502,7 @@ public final class SharePartition implements PartitionWatcher {
             revision = seen;
             awaitsStart = isNew;
             boolean truncates = stored.begin(found, logEnd);
-            if (isNew || (queue != null && (truncates || found.queue().sequence() == 0))) {
+            if (isNew || (queue != null && (truncates || outdated || found.queue().sequence() == 0))) {
                 // Else the next leader would look for a beginning again, and find another one.
                 unwritten.add(new Unwritten(null, List.of(), new CompletableFuture<>()));
             }

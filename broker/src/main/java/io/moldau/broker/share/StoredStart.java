@@ -35,13 +35,18 @@ public record StoredStart(long offset, boolean delays, ByteString position) {
 
     /// The offset below which the group has finished the records of this log. After an unclean election that can be
     /// lower than the stored one, until the new leader has loaded the group.
-    public long offsetIn(LeaderEpochHistory log, long logEnd) {
+    ///
+    /// @param logStart including the tier
+    /// @param uncleanEpoch the partition's
+    public long offsetIn(LeaderEpochHistory log, long logStart, long logEnd, int uncleanEpoch) {
         if (position.isEmpty()) {
             return offset;
         }
         try {
-            return Math.min(
-                    offset, WriterPosition.read(position.newCodedInput()).validEnd(offset, log, logEnd));
+            var writer = WriterPosition.read(position.newCodedInput());
+            return writer.unverifiedEnd(offset, log, logEnd, uncleanEpoch) > logStart
+                    ? Math.min(offset, logStart)
+                    : Math.min(offset, writer.validEnd(offset, log, logEnd));
         } catch (IOException _) {
             return UNREADABLE.offset();
         }

@@ -39,6 +39,24 @@ record WriterPosition(long highWatermark, LeaderEpochHistory epochs) {
         return common < highWatermark ? Math.min(common, logEnd) : logEnd;
     }
 
+    /// Below which offset [#validEnd] cannot see a divergence, because the log's epochs begin after the writer's.
+    ///
+    /// @param uncleanEpoch the partition's
+    /// @return 0 if there has been no unclean election since, or the epochs reach back far enough
+    long unverifiedEnd(long startOffset, LeaderEpochHistory log, long logEnd, int uncleanEpoch) {
+        if (startOffset > highWatermark || !precedes(uncleanEpoch)) {
+            return 0;
+        } else if (log.isEmpty()) {
+            return Math.min(highWatermark, logEnd);
+        }
+        LeaderEpochHistory.Entry first = log.entries().getFirst();
+        return precedes(first.epoch()) ? Math.min(highWatermark, first.startOffset()) : 0;
+    }
+
+    boolean precedes(int leaderEpoch) {
+        return epochs.latestEpoch() < leaderEpoch;
+    }
+
     void write(CodedOutputStream out) throws IOException {
         var entries = epochs.entries();
         out.writeUInt64NoTag(highWatermark);

@@ -72,7 +72,22 @@ class QueueStateTest {
         var position = new WriterPosition(60, history("3@20"));
         ByteString queue = QueueState.withPosition(new QueueState(7, 0, 0, null).encode(), position);
 
-        assertThat(StoredStart.of(start, queue).offsetIn(history("3@20 6@50"), 100))
+        assertThat(StoredStart.of(start, queue).offsetIn(history("3@20 6@50"), 20, 100, 6))
+                .as(name)
+                .isEqualTo(expected);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "an unclean election since,          20, 6, 20",
+        "only clean ones,                    20, 3, 60",
+        "no record from before the position, 70, 6, 60"
+    })
+    void retentionHoldsATierThatMayHideADivergence(String name, long logStart, int uncleanEpoch, long expected) {
+        var position = new WriterPosition(60, history("3@20"));
+        ByteString queue = QueueState.withPosition(new QueueState(7, 0, 0, null).encode(), position);
+
+        assertThat(StoredStart.of(60, queue).offsetIn(history("6@80"), logStart, 100, uncleanEpoch))
                 .as(name)
                 .isEqualTo(expected);
     }
@@ -89,7 +104,7 @@ class QueueStateTest {
     @Test
     void anUnreadableStateHoldsAllRecords() {
         assertThat(StoredStart.of(9, ByteString.fromHex("05"))).isEqualTo(new StoredStart(-1, true, ByteString.EMPTY));
-        assertThat(new StoredStart(9, false, ByteString.fromHex("ff")).offsetIn(history("1@0"), 100))
+        assertThat(new StoredStart(9, false, ByteString.fromHex("ff")).offsetIn(history("1@0"), 0, 100, 0))
                 .isEqualTo(-1);
     }
 

@@ -1,6 +1,7 @@
 package io.moldau.broker.share;
 
 import io.moldau.common.MoldauVersion;
+import io.moldau.common.TopicPartition;
 
 /// Settings that a test changes while it runs, the same for all groups.
 public final class TestShareSettings implements ShareGroupSettings {
@@ -34,6 +35,11 @@ public final class TestShareSettings implements ShareGroupSettings {
     @Override
     public boolean hasOffsetReset(String groupId) {
         return hasOffsetReset;
+    }
+
+    @Override
+    public int uncleanEpoch(TopicPartition partition) {
+        return 0;
     }
 
     @Override

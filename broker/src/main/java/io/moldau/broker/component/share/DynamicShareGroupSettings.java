@@ -8,6 +8,7 @@ import io.moldau.broker.config.QueueConfigKeys;
 import io.moldau.broker.share.QueueSettings;
 import io.moldau.broker.share.ShareGroupSettings;
 import io.moldau.common.MoldauVersion;
+import io.moldau.common.TopicPartition;
 import io.moldau.common.config.ConfigKey;
 import io.moldau.metadata.image.ConfigResource;
 import io.moldau.metadata.image.MetadataImage;
@@ -35,6 +36,12 @@ record DynamicShareGroupSettings(ConfigResolver resolver, Supplier<MetadataImage
                 .configs()
                 .overrides(new ConfigResource(ConfigResource.Type.GROUP, groupId))
                 .containsKey(GroupConfigKeys.SHARE_AUTO_OFFSET_RESET.name());
+    }
+
+    @Override
+    public int uncleanEpoch(TopicPartition partition) {
+        var registration = image.get().topics().partition(partition);
+        return registration == null ? 0 : registration.uncleanEpoch();
     }
 
     @Override

@@ -278,7 +278,12 @@ public final class QueueHolds implements RemovalGate {
         ShareStarts.Replica replica;
         try {
             replica = new ShareStarts.Replica(
-                    removal.target(), headers(removal, image), log.leaderEpochs(), log.logEndOffset());
+                    removal.target(),
+                    headers(removal, image),
+                    log.leaderEpochs(),
+                    partitions.online(log.topicPartition()).logStartOffset(),
+                    log.logEndOffset(),
+                    new DynamicShareGroupSettings(node.resolver(), () -> image).uncleanEpoch(log.topicPartition()));
         } catch (ApiException | StorageException e) {
             LOG.debug("A removal waits until its log is readable partition={}", log.topicPartition(), e);
             return;

@@ -44,7 +44,14 @@ final class ShareStarts {
     }
 
     /// The log from which records are to be removed.
-    record Replica(Target target, Headers headers, LeaderEpochHistory epochs, long logEnd) {}
+    ///
+    /// @param logStart including the tier
+    record Replica(
+            Target target, Headers headers, LeaderEpochHistory epochs, long logStart, long logEnd, int uncleanEpoch) {
+        private long finishedEnd(StoredStart start) {
+            return start.offsetIn(epochs, logStart, logEnd, uncleanEpoch);
+        }
+    }
 
     sealed interface Verdict {
         /// A coordinator that may have the state of a work queue has not responded.
@@ -131,7 +138,7 @@ final class ShareStarts {
         groups.forEach((group, reported) -> {
             for (StoredStart start : reported) {
                 if (replica.headers() == Headers.ON || queueGroups.contains(group) || start.delays()) {
-                    holding.merge(group, start.offsetIn(replica.epochs(), replica.logEnd()), Math::min);
+                    holding.merge(group, replica.finishedEnd(start), Math::min);
                 }
             }
         });

@@ -44,7 +44,7 @@ class ShareStartsTest {
     }
 
     private static ShareStarts.Replica replica(ShareStarts.Headers headers) {
-        return new ShareStarts.Replica(TARGET, headers, LeaderEpochHistory.EMPTY, 100);
+        return new ShareStarts.Replica(TARGET, headers, LeaderEpochHistory.EMPTY, 0, 100, 0);
     }
 
     private static Verdict known(long end, String... groups) {
