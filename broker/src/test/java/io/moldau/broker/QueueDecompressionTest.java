@@ -68,12 +68,18 @@ class QueueDecompressionTest {
     private static void produceAndShrinkHeap(QueueCluster it) throws Exception {
         it.send(JOBS, "before");
         Map<String, Object> settings = Map.of(
-                "bootstrap.servers", it.nodes.bootstrapServers(),
-                "compression.type", "zstd",
-                "compression.zstd.level", 19,
-                "linger.ms", 60_000,
-                "batch.size", 16 << 20,
-                "max.request.size", 16 << 20);
+                "bootstrap.servers",
+                it.nodes.bootstrapServers(),
+                "compression.type",
+                "zstd",
+                "compression.zstd.level",
+                19,
+                "linger.ms",
+                60_000,
+                "batch.size",
+                16 << 20,
+                "max.request.size",
+                16 << 20);
         try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
             var _ = producer.send(new ProducerRecord<>(JOBS, 0, null, "large-1"));
             var sent = producer.send(new ProducerRecord<>(JOBS, 0, null, "large-2" + " ".repeat(9 << 20)));

@@ -201,13 +201,8 @@ class QueueRetentionTest {
 
     private static boolean hasMembers(QueueCluster it, String group) throws InterruptedException {
         try {
-            return !it.admin
-                    .describeShareGroups(List.of(group))
-                    .all()
-                    .get()
-                    .get(group)
-                    .members()
-                    .isEmpty();
+            var described = it.admin.describeShareGroups(List.of(group)).all().get();
+            return described.values().stream().anyMatch(one -> !one.members().isEmpty());
         } catch (ExecutionException _) {
             return false;
         }

@@ -44,7 +44,8 @@ class QueueTierTest {
         assertDownloads(300, 4);
     }
 
-    /// The share coordinator is down until the new leader's local log, and so its epochs, begin after the divergence.
+    /// The share coordinator is down until the new leader's local log, and so its epochs, begin after the
+    /// divergence.
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aQueueFindsADivergenceThatIsOnlyInTheTier(boolean expired) throws Exception {
@@ -62,11 +63,16 @@ class QueueTierTest {
                     JOBS,
                     List.of(2, 3),
                     Map.of(
-                            HEADERS, "true",
-                            "remote.storage.enable", "true",
-                            "local.retention.bytes", "1",
-                            "min.insync.replicas", "1",
-                            "unclean.leader.election.enable", "true"));
+                            HEADERS,
+                            "true",
+                            "remote.storage.enable",
+                            "true",
+                            "local.retention.bytes",
+                            "1",
+                            "min.insync.replicas",
+                            "1",
+                            "unclean.leader.election.enable",
+                            "true"));
             it.begin(JOBS);
             it.nodes.stop(3);
             it.send(JOBS, "lost-1", "lost-2", "lost-3");
@@ -84,9 +90,11 @@ class QueueTierTest {
             it.nodes.begin(2);
 
             if (expired) {
-                Await.until("the queue's hold", () -> it.nodes.hazards(3).all().stream()
-                        .anyMatch(hazard -> hazard.kind() == Hazard.RETENTION_HELD
-                                && hazard.subject().equals(JOBS)));
+                Await.until(
+                        "the queue's hold",
+                        () -> it.nodes.hazards(3).all().stream()
+                                .anyMatch(hazard -> hazard.kind() == Hazard.RETENTION_HELD
+                                        && hazard.subject().equals(JOBS)));
             }
             it.assertDelivers(JOBS, jobs);
             if (expired) {

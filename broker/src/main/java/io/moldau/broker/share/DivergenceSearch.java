@@ -3,8 +3,8 @@ package io.moldau.broker.share;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// Finds where the tier diverges from the log that a queue's state was written for, by a binary search of the batches'
-/// leader epochs. A log keeps epochs only for its local segments. For one thread at a time.
+/// Finds where the tier diverges from the log that a queue's state was written for, by a binary search of the
+/// batches' leader epochs. A log keeps epochs only for its local segments. For one thread at a time.
 final class DivergenceSearch {
 
     /// The first batch that ends at or after an offset.

@@ -58,7 +58,8 @@ final class ReadStall {
                 .findFirst()
                 .map(range -> " If no intact copy exists, " + deletion(name, range.toOffset()))
                 .orElse("");
-        return cause + " Bring the other replicas and tiered storage online; this broker's log has details." + lastResort;
+        return cause + " Bring the other replicas and tiered storage online; this broker's log has details."
+                + lastResort;
     }
 
     private static String deletion(TopicPartition name, long end) {

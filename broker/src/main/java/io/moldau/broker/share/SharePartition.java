@@ -134,7 +134,8 @@ public final class SharePartition implements PartitionWatcher {
     /// Offsets can be reset while a group has no members, so a partition that stayed loaded checks that first.
     private boolean validating;
 
-    /// A new group gets no record until its start is stored. The next leader could otherwise begin after that record.
+    /// A new group gets no record until its start is stored. The next leader could otherwise begin after that
+    /// record.
     private boolean awaitsStart;
 
     private @Nullable TimerTask lingering;
@@ -443,7 +444,9 @@ public final class SharePartition implements PartitionWatcher {
     }
 
     private static boolean isPlain(QueueSettings wanted, StoredState.Loaded.Found found) {
-        return wanted.isPlain() && found.queue().delays() == null && found.queue().parked() == null;
+        return wanted.isPlain()
+                && found.queue().delays() == null
+                && found.queue().parked() == null;
     }
 
     private void loadLater(String reason) {
@@ -475,7 +478,8 @@ public final class SharePartition implements PartitionWatcher {
         long logStart = partition.logStartOffset();
         boolean isPlain = isPlain(wanted, found);
         // Retention distrusts such a position once the log's epochs no longer reach back to it.
-        boolean outdated = found.queue().writtenAt() instanceof WriterPosition writer && writer.precedes(uncleanEpoch());
+        boolean outdated =
+                found.queue().writtenAt() instanceof WriterPosition writer && writer.precedes(uncleanEpoch());
         // A plain group does not update what it stored as a work queue.
         long logEnd = isPlain ? partition.logEndOffset() : validEnd;
         long start = Math.clamp(found.startOffset(), logStart, Math.max(logStart, logEnd));
@@ -502,7 +506,8 @@ public final class SharePartition implements PartitionWatcher {
             revision = seen;
             awaitsStart = isNew;
             boolean truncates = stored.begin(found, logEnd);
-            if (isNew || (queue != null && (truncates || outdated || found.queue().sequence() == 0))) {
+            if (isNew
+                    || (queue != null && (truncates || outdated || found.queue().sequence() == 0))) {
                 // Else the next leader would look for a beginning again, and find another one.
                 unwritten.add(new Unwritten(null, List.of(), new CompletableFuture<>()));
             }

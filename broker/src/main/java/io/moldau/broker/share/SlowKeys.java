@@ -6,10 +6,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/// Finds the keys whose backlog takes much of a full [QueueWindow] and hardly moves. Pure; owned by a [QueueIntake].
+/// Finds the keys whose backlog takes much of a full [QueueWindow] and hardly moves. Pure; owned by a
+/// [QueueIntake].
 ///
-/// A parked key's records are read again in small portions, each of which costs a scan. That is cheap only for a few
-/// keys that need few records a second, so others are left in the window.
+/// A parked key's records are read again in small portions, each of which costs a scan. That is cheap only for a
+/// few keys that need few records a second, so others are left in the window.
 final class SlowKeys {
     private static final long SAMPLE_NANOS = TimeUnit.SECONDS.toNanos(10);
 

@@ -14,8 +14,8 @@ import io.moldau.wire.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 /// Decides when an OffsetFetch gets its response. Pure; owned by a [GroupShard].
 ///
 /// Consumers request stable offsets and resume from them. An outdated one from a coordinator that has been replaced
-/// would repeat committed transactions, so these wait for a leadership check. Other requests, as from monitoring, get
-/// what is committed now and write nothing.
+/// would repeat committed transactions, so these wait for a leadership check. Other requests, as from monitoring,
+/// get what is committed now and write nothing.
 final class OffsetFetches {
     private final CommittedOffsets offsets;
 

@@ -4,10 +4,11 @@ import io.moldau.common.Errors;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Confirms that a shard has no successor yet, by committing a record that changes no state. Pure; owned by the shard.
+/// Confirms that a shard has no successor yet, by committing a record that changes no state. Pure; owned by the
+/// shard.
 ///
-/// One such record is written at a time. Requests that arrive meanwhile share the next one, because an earlier record
-/// may have been replicated before a successor took over. Each waits for at most two write timeouts.
+/// One such record is written at a time. Requests that arrive meanwhile share the next one, because an earlier
+/// record may have been replicated before a successor took over. Each waits for at most two write timeouts.
 public final class LeadershipChecks {
     private final CoordinatorRecord barrier;
     private final List<Completion> waiting = new ArrayList<>();

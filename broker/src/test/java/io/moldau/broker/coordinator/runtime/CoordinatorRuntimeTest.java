@@ -122,7 +122,8 @@ class CoordinatorRuntimeTest {
         check.run();
         runtime.resigned(0);
 
-        assertThat(answers).containsExactly("REQUEST_TIMED_OUT", "NOT_COORDINATOR", "NOT_COORDINATOR", "NOT_COORDINATOR");
+        assertThat(answers)
+                .containsExactly("REQUEST_TIMED_OUT", "NOT_COORDINATOR", "NOT_COORDINATOR", "NOT_COORDINATOR");
     }
 
     @Test

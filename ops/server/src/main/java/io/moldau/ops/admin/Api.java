@@ -147,7 +147,8 @@ final class Api {
         return OPEN.contains(path);
     }
 
-    /// Whether `support-bundle` or `explain partition` reads it. Like the metrics, these have no records or settings.
+    /// Whether `support-bundle` or `explain partition` reads it. Like the metrics, these have no records or
+    /// settings.
     static boolean isForCommands(String rawPath) {
         return FOR_COMMANDS.matcher(rawPath).matches();
     }

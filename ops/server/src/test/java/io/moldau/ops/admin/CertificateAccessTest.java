@@ -93,8 +93,8 @@ class CertificateAccessTest {
 
     @Test
     void aListenerWithoutAuthenticationKeepsItOpen() throws Exception {
-        try (var node = start(Map.of(
-                "ssl.client.auth", "required", "listeners", "SSL://127.0.0.1:0,PLAINTEXT://127.0.0.1:0"))) {
+        try (var node = start(
+                Map.of("ssl.client.auth", "required", "listeners", "SSL://127.0.0.1:0,PLAINTEXT://127.0.0.1:0"))) {
             Await.until("the records", () -> get(node, RECORDS).statusCode() == 200);
         }
     }
