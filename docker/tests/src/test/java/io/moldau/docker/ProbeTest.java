@@ -27,10 +27,10 @@ class ProbeTest {
     void aNodesOwnYesIsNotEnough() throws Exception {
         Programs.Result result = awaitStop(120, () -> {
             if (!Files.exists(directory.resolve("stop.order"))) {
-                return response(true, false, false, 0);
+                return response(true, false, false);
             }
             boolean granted = requests.incrementAndGet() == 2;
-            return response(granted, granted, !granted, 0);
+            return response(granted, granted, !granted);
         });
 
         assertThat(result.status()).isZero();
@@ -39,10 +39,10 @@ class ProbeTest {
     }
 
     @Test
-    void whereNoPermissionCanComeABrokerWaitsOnlyForItsTurn() throws Exception {
+    void aPermissionThatCannotComeIsRequestedOnlyAFewTimes() throws Exception {
         Programs.Result result = awaitStop(120, () -> {
             requests.incrementAndGet();
-            return response(false, false, false, 1);
+            return response(false, false, false);
         });
 
         assertThat(result.status()).isZero();
@@ -50,16 +50,30 @@ class ProbeTest {
     }
 
     @Test
+    void aStopThatIsNeverSafeStillWaitsForThePermission() throws Exception {
+        Programs.Result result = awaitStop(120, () -> {
+            if (!Files.exists(directory.resolve("stop.order"))) {
+                return response(false, false, false);
+            }
+            boolean granted = requests.incrementAndGet() == 2;
+            return response(false, granted, !granted);
+        });
+
+        assertThat(result.status()).isZero();
+        assertThat(requests).as("requests for the permission").hasValue(2);
+    }
+
+    @Test
     void theWaitIsLimitedAndNamesItsReason() throws Exception {
-        Programs.Result result = awaitStop(0, () -> response(false, false, true, 0));
+        Programs.Result result = awaitStop(0, () -> response(false, false, true));
 
         assertThat(result.status()).isOne();
         assertThat(result.output()).contains("\"safeToStop\":false");
     }
 
-    private String response(boolean safe, boolean granted, boolean waitingHelps, int turn) {
-        return "{\"safeToStop\":%b,\"orderFile\":\"%s\",\"granted\":%b,\"waitingHelps\":%b,\"turn\":%d}\n"
-                .formatted(safe, directory.resolve("stop.order"), granted, waitingHelps, turn);
+    private String response(boolean safe, boolean granted, boolean waitingHelps) {
+        return "{\"safeToStop\":%b,\"orderFile\":\"%s\",\"granted\":%b,\"waitingHelps\":%b}\n"
+                .formatted(safe, directory.resolve("stop.order"), granted, waitingHelps);
     }
 
     private Programs.Result awaitStop(int seconds, Supplier<String> responses) throws Exception {

@@ -17,10 +17,14 @@ import io.moldau.metadata.message.PermitStopResponse;
 import io.moldau.metadata.record.MetadataRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Grants a node permission to stop, as if all other holders had stopped. The permission is a metadata record, so
 /// a new controller honours it. It ends when the node restarts, or after [#LEASE_MS].
+///
+/// A stop that can never be safe, as with a single replica, gets it too once waiting cannot make it safer. Otherwise
+/// one such partition would let all nodes stop together.
 public record PermitStop(ControllerSettings settings) {
 
     public static final NodeCall<PermitStopRequest, PermitStopResponse> CALL = OperatorCalls.call(
@@ -37,19 +41,21 @@ public record PermitStop(ControllerSettings settings) {
             throw new ApiException(Errors.BROKER_ID_NOT_REGISTERED, "Node " + id + " is not registered.");
         }
         var rules = new TopicRules(image, settings);
-        StopSafety.Verdict verdict = StopSafety.verdict(
-                id, false, image, quorum, topic -> rules.of(topic).minInsyncReplicas());
-        BrokerMode mode = image.cluster().mode(id);
-        List<MetadataRecord> records = verdict.safe()
-                ? List.of(mode.withMaintenance(nowMs + LEASE_MS, process).toRecord(id))
-                : List.of();
-        return ControllerResult.of(
-                records,
-                PermitStopResponse.newBuilder()
-                        .addAllReasons(verdict.reasons())
-                        .setBlockedPartitions(verdict.blockedPartitions())
-                        .setQuorumBlocked(verdict.quorumBlocked())
-                        .build());
+        ToIntFunction<String> minInsync = topic -> rules.of(topic).minInsyncReplicas();
+        StopSafety.Verdict verdict = StopSafety.verdict(id, false, image, quorum, minInsync);
+        var response = PermitStopResponse.newBuilder().addAllReasons(verdict.reasons());
+        if (!verdict.safe() && StopSafety.waitingHelps(id, false, image, quorum, minInsync)) {
+            return ControllerResult.answer(response.setBlockedPartitions(verdict.blockedPartitions())
+                    .setQuorumBlocked(verdict.quorumBlocked())
+                    .build());
+        }
+        BrokerMode permitted = image.cluster().mode(id).withMaintenance(nowMs + LEASE_MS, process);
+        return ControllerResult.of(List.of(permitted.toRecord(id)), response.build());
+    }
+
+    /// The stop is also safe only if the response has no reasons.
+    public static boolean isGranted(PermitStopResponse response) {
+        return response.getBlockedPartitions() == 0 && !response.getQuorumBlocked();
     }
 
     /// The records that end the permissions which have expired or whose node has restarted.

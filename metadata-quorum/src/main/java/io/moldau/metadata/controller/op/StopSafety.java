@@ -5,8 +5,10 @@ import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
@@ -76,6 +78,33 @@ public final class StopSafety {
             });
         }
         return new Verdict(reasons.isEmpty(), List.copyOf(reasons), blocked, againstQuorum != null);
+    }
+
+    /// Whether the stop is less safe now than it will be when all other nodes are back and in sync. A partition that
+    /// needs all its replicas, or a quorum of two, is never safe, and no reason to wait.
+    public static boolean waitingHelps(
+            int nodeId, boolean voter, MetadataImage image, @Nullable Quorum quorum, ToIntFunction<String> minInsync) {
+        Map<String, Integer> attainable = new HashMap<>();
+        int neverSafe = 0;
+        for (TopicImage topic : image.topics().topics()) {
+            int most = 0;
+            for (PartitionRegistration partition : topic.partitions().values()) {
+                most = Math.max(most, partition.replicas().size());
+            }
+            int min = Math.max(1, Math.min(minInsync.applyAsInt(topic.name()), most - 1));
+            attainable.put(topic.name(), min);
+            for (PartitionRegistration partition : topic.partitions().values()) {
+                if (partition.isr().contains(nodeId) && partition.replicas().size() <= min) {
+                    neverSafe++;
+                }
+            }
+        }
+        Verdict verdict = verdict(nodeId, voter, image, quorum, topic -> attainable.getOrDefault(topic, 1));
+        // A third controller that does not vote yet may be about to.
+        boolean quorumCanSpareOne = quorum == null
+                || quorum.voters().size() > 2
+                || image.cluster().controllers().size() > 2;
+        return verdict.blockedPartitions() > neverSafe || (verdict.quorumBlocked() && quorumCanSpareOne);
     }
 
     private static @Nullable String againstQuorum(

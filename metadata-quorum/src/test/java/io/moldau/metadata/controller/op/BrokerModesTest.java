@@ -18,7 +18,9 @@ import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.partition.ReplicaPlacer;
 import io.moldau.metadata.record.ConfigRecord;
 import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.metadata.record.PartitionRecord;
 import io.moldau.metadata.record.TopicRecord;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -162,6 +164,31 @@ class BrokerModesTest {
 
         assertThat(requestStop(2, quorum)).isEmpty();
         assertThat(requestStop(0, quorum)).contains("the metadata quorum would have 1 of 3 voters, and needs 2");
+    }
+
+    @Test
+    void stopsThatAreNeverSafeAreStillPermittedOneAtATime() {
+        partition(0, List.of(0, 1, 2), List.of(0, 1, 2));
+        var single = MetadataRecords.id(new Uuid(71, 71));
+        var records = new ArrayList<>(List.of(MetadataRecords.of(
+                TopicRecord.newBuilder().setName("single").setTopicId(single).build())));
+        for (int broker = 0; broker < 2; broker++) {
+            records.add(MetadataRecords.of(PartitionRecord.newBuilder()
+                    .setTopicId(single)
+                    .setPartitionId(broker)
+                    .addReplicas(broker)
+                    .addIsr(broker)
+                    .setLeader(broker)
+                    .addDirectories(MetadataRecords.id(new Uuid(60, broker)))
+                    .build()));
+        }
+        image = TestImages.apply(image, records);
+
+        assertThat(requestStop(0, NO_VOTERS)).containsExactly("single-0 would be offline");
+        assertThat(requestStop(1, NO_VOTERS)).contains("node 0 has permission to stop and counts as stopped");
+
+        assertThat(image.cluster().mode(0).inMaintenance()).isTrue();
+        assertThat(image.cluster().mode(1).inMaintenance()).isFalse();
     }
 
     @Test

@@ -31,7 +31,6 @@ final class Answers {
     /// @param orderFile while this file is fresh, the node requests the controller's permission; empty below level 2
     /// @param granted whether the controller has given that permission
     /// @param waitingHelps whether an obstacle to the stop can end without a change of the cluster's layout
-    /// @param turn how many nodes stop first if several must stop without a permission
     record Safe(
             boolean safeToStop,
             List<String> reasons,
@@ -39,8 +38,7 @@ final class Answers {
             boolean quorumBlocked,
             String orderFile,
             boolean granted,
-            boolean waitingHelps,
-            int turn) {}
+            boolean waitingHelps) {}
 
     record Failure(String error) {}
 

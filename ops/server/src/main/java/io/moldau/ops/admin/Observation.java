@@ -106,8 +106,8 @@ final class Observation {
                         verdict.quorumBlocked(),
                         "",
                         false,
-                        !verdict.safe() && SafeToStop.waitingHelps(id, voter, image, quorum, node.minInsyncReplicas()),
-                        verdict.blockedPartitions() == 0 ? 0 : SafeToStop.turn(id, image)));
+                        !verdict.safe()
+                                && SafeToStop.waitingHelps(id, voter, image, quorum, node.minInsyncReplicas())));
     }
 
     /// Whom the quorum's leader has heard of lately, by its own clock. Null if there is no leader that answers.

@@ -27,7 +27,7 @@ record StopPermission(NodeView node) {
         }
         Path file = node.config().metadataLogDir().toAbsolutePath().resolve(FILE);
         long ageMs = node.time().milliseconds() - file.toFile().lastModified();
-        if (!own.safeToStop() || Math.abs(ageMs) > FRESH_MS) {
+        if (own.waitingHelps() || Math.abs(ageMs) > FRESH_MS) {
             return new Answers.Safe(
                     own.safeToStop(),
                     own.reasons(),
@@ -35,35 +35,42 @@ record StopPermission(NodeView node) {
                     own.quorumBlocked(),
                     file.toString(),
                     false,
-                    own.waitingHelps(),
-                    own.turn());
+                    own.waitingHelps());
         }
-        PermitStopResponse response = request();
-        boolean granted = response.getReasonsCount() == 0;
+        try {
+            return combine(own, request(), file);
+        } catch (ApiException e) {
+            List<String> reasons = List.of("the active controller has not decided: " + e.getMessage());
+            return new Answers.Safe(false, reasons, 0, false, file.toString(), false, mayWait(own));
+        }
+    }
+
+    private Answers.Safe combine(Answers.Safe own, PermitStopResponse response, Path file) {
+        boolean granted = PermitStop.isGranted(response);
+        boolean safe = response.getReasonsCount() == 0;
         return new Answers.Safe(
-                granted,
+                safe,
                 List.copyOf(response.getReasonsList()),
-                response.getBlockedPartitions(),
-                response.getQuorumBlocked(),
+                granted && !safe ? own.blockedPartitions() : response.getBlockedPartitions(),
+                granted && !safe ? own.quorumBlocked() : response.getQuorumBlocked(),
                 file.toString(),
                 granted,
-                // Nothing depends on a fenced broker, and it may never reach a controller with these settings.
-                !granted && (node.config().isController() || node.serving().getAsBoolean()),
-                0);
+                !granted && mayWait(own));
+    }
+
+    /// A controller of an earlier release never permits a stop that is not safe. Nothing depends on a fenced broker,
+    /// and it may never reach a controller with these settings.
+    private boolean mayWait(Answers.Safe own) {
+        return own.safeToStop()
+                && (node.config().isController() || node.serving().getAsBoolean());
     }
 
     private PermitStopResponse request() {
-        try {
-            return new OwnOperations(node)
-                    .call(
-                            PermitStop.CALL,
-                            PermitStopRequest.newBuilder()
-                                    .setNodeId(node.config().nodeId())
-                                    .build());
-        } catch (ApiException e) {
-            return PermitStopResponse.newBuilder()
-                    .addReasons("the active controller has not decided: " + e.getMessage())
-                    .build();
-        }
+        return new OwnOperations(node)
+                .call(
+                        PermitStop.CALL,
+                        PermitStopRequest.newBuilder()
+                                .setNodeId(node.config().nodeId())
+                                .build());
     }
 }

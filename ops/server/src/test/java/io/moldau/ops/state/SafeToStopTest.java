@@ -44,7 +44,6 @@ class SafeToStopTest {
 
         assertThat(SafeToStop.waitingHelps(1, false, metadata.cache().image(), null, topic -> min))
                 .isEqualTo(helps);
-        assertThat(SafeToStop.turn(3, metadata.cache().image())).isEqualTo(2);
     }
 
     @ParameterizedTest
