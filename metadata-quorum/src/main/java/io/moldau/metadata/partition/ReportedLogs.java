@@ -122,7 +122,14 @@ public record ReportedLogs(
                 && other != null
                 && log.endOffset() > other.endOffset()
                 && log.isLongerThan(other)
-                && log.includes(other);
+                && (log.includes(other) || (flushed && followsDeletedRecords(log, other)));
+    }
+
+    /// A log whose earlier records were deleted has none left after it has lost its only batch.
+    private static boolean followsDeletedRecords(LogPosition log, LogPosition other) {
+        return other.recordEpoch() < 0
+                && (log.highWatermark() >= other.endOffset()
+                        || (other.lastEpoch() >= 0 && log.recordEpoch() >= other.lastEpoch()));
     }
 
     private boolean covers(int candidate, int absentId, List<AbsentReplica> absent) {

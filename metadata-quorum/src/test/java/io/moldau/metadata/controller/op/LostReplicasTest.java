@@ -344,6 +344,16 @@ class LostReplicasTest {
         assertThat(partition().uncleanEpoch()).isNotPositive();
     }
 
+    @ParameterizedTest
+    @CsvSource({"3, 1", "2, 0"})
+    void anEligibleLeaderThatLostItsOnlyBatchYieldsToALogOfItsEpoch(int othersEpoch, int elected) {
+        flushedTopicLosesPower(0, 1);
+        start(0, killed(0).setSameBoot(false), new EpochEnd(-1, 49), new EpochEnd(3, 49));
+        start(1, killed(1).setSameBoot(false), new EpochEnd(othersEpoch, 50));
+
+        assertThat(partition().leader()).isEqualTo(elected);
+    }
+
     @Test
     void anEligibleLeaderOfAFlushedTopicWaitsEightSecondsForTheOthers() {
         flushedTopicLosesPower(0, 1);
