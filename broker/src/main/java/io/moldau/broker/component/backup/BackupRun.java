@@ -91,6 +91,9 @@ public final class BackupRun {
     private long reportedMs;
     private long checkpointMs;
 
+    /// Of the last report that the metadata has. A checkpoint has no records from after it, and is dated so.
+    private volatile long confirmedMs;
+
     public BackupRun(BackupContext context) {
         this.context = context;
         this.steps = context.steps();
@@ -191,13 +194,14 @@ public final class BackupRun {
                         () -> hazards.clear(Hazard.BACKUP_STALLED, SHARED_SOURCE));
         CutName cut = newestCut == null || own.contains(newestCut) ? newestCut : newestOwn(BackupStore.CUTS);
         CutName running = newestOwn(BackupStore.RUNNING);
-        boolean resumes = running != null && (cut == null || running.timeMs() > cut.timeMs());
+        SavedCut resumed = readResumable(running, cut);
+        boolean resumes = resumed != null;
         String area = resumes ? BackupStore.RUNNING : BackupStore.CUTS;
         CutName name = resumes ? running : cut;
         SavedCut previous = readIntact(BackupStore.CUTS, cut);
         starts = new LogStarts(previous == null ? SavedCut.getDefaultInstance() : previous);
         findLastCopies(cut, previous);
-        SavedCut newest = resumes ? readIntact(area, name) : previous;
+        SavedCut newest = resumes ? resumed : previous;
         SavedCut base = newest != null && newest.getFull() == state.getFull() ? newest : null;
         if (base != null) {
             chains.putAll(StaleChains.continuable(base, state.getFull()));
@@ -207,6 +211,15 @@ public final class BackupRun {
             throw Steps.passing("Another broker is writing a backup.");
         }
         begun = true;
+    }
+
+    /// A checkpoint's name has only the time at which its run began.
+    private @Nullable SavedCut readResumable(@Nullable CutName running, @Nullable CutName cut) throws StoreException {
+        if (running == null || (cut != null && running.timeMs() <= cut.timeMs())) {
+            return null;
+        }
+        SavedCut saved = readIntact(BackupStore.RUNNING, running);
+        return saved != null && own.wasActive(running, saved.getTimeMs()) ? saved : null;
     }
 
     private @Nullable CutName newestOwn(String area) throws StoreException {
@@ -410,7 +423,8 @@ public final class BackupRun {
     }
 
     private CompletableFuture<BackupStatusResponse> report(boolean takingCut) {
-        reportedMs = context.nowMs();
+        long sentMs = context.nowMs();
+        reportedMs = sentMs;
         long remaining = 0;
         for (Target target : targets) {
             long end = chains.getOrDefault(target.key(), SavedChain.getDefaultInstance())
@@ -427,7 +441,11 @@ public final class BackupRun {
                 .setRun(BackupRecord.Run.newBuilder()
                         .setBrokerId(context.node().nodeId())
                         .setCopiedBytes(copiedBytes)
-                        .setRemainingOffsets(remaining)));
+                        .setRemainingOffsets(remaining)))
+                .thenApply(response -> {
+                    confirmedMs = sentMs;
+                    return response;
+                });
     }
 
     private void writeCheckpoint() throws StoreException {
@@ -437,7 +455,7 @@ public final class BackupRun {
                         BackupStore.RUNNING,
                         checkpoint,
                         SavedCut.newBuilder()
-                                .setTimeMs(checkpointMs)
+                                .setTimeMs(confirmedMs)
                                 .setFull(state.getFull())
                                 .addAllChains(chains.values())
                                 .build());

@@ -2,6 +2,7 @@ package io.moldau.broker.component.backup;
 
 import io.moldau.broker.backup.CutName;
 import io.moldau.common.Uuid;
+import io.moldau.metadata.image.ActivationIds;
 import io.moldau.metadata.image.MetadataHistory;
 import io.moldau.metadata.record.BackupRecord;
 import java.time.Instant;
@@ -22,12 +23,12 @@ record OwnCuts(MetadataHistory history, BackupRecord state) {
     /// Whether the metadata has it as the last cut, or has a run that may have written it without reporting it.
     boolean contains(CutName name) {
         boolean interrupted = state.hasRun() || !state.getProblem().isEmpty();
-        return isLast(name) || (interrupted && hasOwnActivation(name));
+        return isLast(name) || (interrupted && wasActive(name, name.timeMs()));
     }
 
     /// Present if the source's newest cut is another cluster's. The mark of an incomplete cut replaces the hash.
     Optional<String> hazard(@Nullable CutName newest) {
-        if (newest == null || isLast(newest) || newest.isIncomplete() || hasOwnActivation(newest)) {
+        if (newest == null || isLast(newest) || newest.isIncomplete() || wasActive(newest, newest.timeMs())) {
             return Optional.empty();
         }
         return Optional.of("The cut of " + Instant.ofEpochMilli(newest.timeMs()) + " has this cluster's source, but is"
@@ -40,8 +41,17 @@ record OwnCuts(MetadataHistory history, BackupRecord state) {
         return name.path().equals(state.getLast().getCut());
     }
 
-    private boolean hasOwnActivation(CutName name) {
-        return history.activations().stream().anyMatch(it -> name.run().startsWith(tag(it.id())));
+    /// Whether the run began in an activation of this history that still lasted at that time. After a rollback, or in
+    /// a copy, the original has continued the last activation of the snapshot.
+    boolean wasActive(CutName name, long timeMs) {
+        long endMs = Long.MAX_VALUE;
+        for (MetadataHistory.Activation activation : history.activations().reversed()) {
+            if (name.run().startsWith(tag(activation.id()))) {
+                return timeMs <= endMs;
+            }
+            endMs = ActivationIds.previousTimestampMs(activation.id());
+        }
+        return false;
     }
 
     private static String tag(Uuid activation) {
