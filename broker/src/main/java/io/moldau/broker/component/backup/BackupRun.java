@@ -435,13 +435,13 @@ public final class BackupRun {
                             - Math.max(end, target.offsets().getStartOffset()));
         }
         return context.report(ReportBackupRequest.newBuilder()
-                .setTicket(ticket)
-                .setTakingCut(takingCut)
-                .setProblem(problem)
-                .setRun(BackupRecord.Run.newBuilder()
-                        .setBrokerId(context.node().nodeId())
-                        .setCopiedBytes(copiedBytes)
-                        .setRemainingOffsets(remaining)))
+                        .setTicket(ticket)
+                        .setTakingCut(takingCut)
+                        .setProblem(problem)
+                        .setRun(BackupRecord.Run.newBuilder()
+                                .setBrokerId(context.node().nodeId())
+                                .setCopiedBytes(copiedBytes)
+                                .setRemainingOffsets(remaining)))
                 .thenApply(response -> {
                     confirmedMs = sentMs;
                     return response;

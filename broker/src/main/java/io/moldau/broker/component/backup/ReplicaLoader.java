@@ -172,6 +172,9 @@ public final class ReplicaLoader {
                         })))
                 .thenCompose(_ -> append(partition, term, closingBatches(partition, chain)))
                 .thenCompose(_ -> steps.run(() -> {
+                    if (isTiered(replica)) {
+                        uploads.closeExpiredSegment(partition);
+                    }
                     if (partition.log().hasFiles()) {
                         partition.log().flush();
                     }

@@ -4,8 +4,11 @@ import io.moldau.broker.component.tier.LocalSegments;
 import io.moldau.broker.config.StoreKeys;
 import io.moldau.broker.replica.Partition;
 import io.moldau.common.hazard.Hazard;
+import io.moldau.log.retention.RetentionPolicy;
+import io.moldau.log.space.SpaceLevel;
 import io.moldau.metadata.image.TiersImage;
 import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Slows the restore of tiered partitions to the rate of their uploads, so that a history can be larger than the disks.
@@ -25,9 +28,24 @@ final class UploadWait {
         this.context = context;
     }
 
+    /// Many small partitions can fill the disk although none of them has a backlog.
     boolean isNeeded(Partition partition) {
+        boolean isShort = partition.log().space().level() != SpaceLevel.AMPLE;
+        return (isShort || expired(partition).size() > MAX_EXPIRED_SEGMENTS) && uploadsProgress();
+    }
+
+    /// Only closed segments are uploaded, and a small partition has no other.
+    void closeExpiredSegment(Partition partition) {
+        List<RetentionPolicy.Segment> expired = expired(partition);
+        if (!expired.isEmpty()
+                && expired.getLast().endOffset() > partition.log().view().activeSegmentBaseOffset()) {
+            partition.rollSegment();
+        }
+    }
+
+    private List<RetentionPolicy.Segment> expired(Partition partition) {
         try {
-            return LocalSegments.countExpired(partition, context.nowMs()) > MAX_EXPIRED_SEGMENTS && uploadsProgress();
+            return LocalSegments.expired(partition, context.nowMs());
         } catch (IOException e) {
             throw Steps.passing("Cannot read " + partition.topicPartition() + ": " + e.getMessage());
         }

@@ -45,15 +45,17 @@ public final class LocalSegments {
         return seen;
     }
 
-    /// How many segments local retention would delete if the tier had them. None of them has an open transaction.
-    public static int countExpired(Partition partition, long nowMs) throws IOException {
+    /// The segments that local retention would delete if the tier had them. None of them has an open transaction.
+    public static List<RetentionPolicy.Segment> expired(Partition partition, long nowMs) throws IOException {
         try (SegmentSet log = partition.log().pinSegments()) {
             if (log == null) {
-                return 0;
+                return List.of();
             }
+            var segments = after(log, log.localLogStartOffset());
             RetentionPolicy policy = partition.settings().tier().local();
-            return policy.judge(after(log, log.localLogStartOffset()), -1, log.lastStableOffset(), nowMs)
-                    .deletable();
+            int count =
+                    policy.judge(segments, -1, log.lastStableOffset(), nowMs).deletable();
+            return segments.subList(0, count);
         }
     }
 

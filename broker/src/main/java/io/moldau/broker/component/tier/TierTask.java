@@ -13,6 +13,7 @@ import io.moldau.common.hazard.Hazard;
 import io.moldau.log.LogView;
 import io.moldau.log.RemovalGate;
 import io.moldau.log.segment.SegmentSet;
+import io.moldau.log.space.SpaceLevel;
 import io.moldau.log.storage.StorageException;
 import io.moldau.log.store.StoreException;
 import io.moldau.metadata.image.MetadataImage;
@@ -127,7 +128,7 @@ final class TierTask implements Task {
         return node.image().backups().isRestoring();
     }
 
-    /// The pointer begins at the log start, which the restore has set by the time it closes a segment.
+    /// The pointer begins at the log start, which the restore has set before it appends.
     private boolean uploadsForRestore(Partition partition) {
         MetadataImage image = node.image();
         int index = partition.topicPartition().partition();
@@ -135,7 +136,7 @@ final class TierTask implements Task {
         return image.backups().isRestoring()
                 && image.topics().partition(partition.topicId(), index) instanceof PartitionRegistration registration
                 && image.backups().tierUploader(registration) == node.nodeId()
-                && (log.activeSegmentBaseOffset() > log.logStartOffset()
+                && (log.logEndOffset() > log.logStartOffset()
                         || partition.settings().tier().pointers().containsKey(index));
     }
 
@@ -215,7 +216,8 @@ final class TierTask implements Task {
             // Only closed segments are uploaded. Without the interval, a local retention of 0 would make a piece of
             // every few records.
             long now = node.time().nanoseconds();
-            if (expired && now - leader.nextRollNanos >= 0) {
+            boolean restoreWaits = isRestoring() && partition.log().space().level() != SpaceLevel.AMPLE;
+            if (expired && (restoreWaits || now - leader.nextRollNanos >= 0)) {
                 partition.rollSegment();
                 leader.nextRollNanos = now + rollIntervalNanos;
             }

@@ -31,7 +31,9 @@ class OwnCutsTest {
             """)
     void onlyACutOfThisHistoryIsContinued(
             int activation, long timeMs, boolean interrupted, boolean isOwn, boolean isReported, String why) {
-        var state = BackupRecord.newBuilder().setProblem(interrupted ? "failed" : "").build();
+        var state = BackupRecord.newBuilder()
+                .setProblem(interrupted ? "failed" : "")
+                .build();
         String run = new OwnCuts(history(activations.subList(activation, activation + 1)), state).newRun(random);
         var name = new CutName("source", timeMs, run);
         var own = new OwnCuts(history(activations.subList(0, 2)), state);

@@ -9,15 +9,11 @@ import io.moldau.common.FaultHandler;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.common.memory.MemoryBudget;
 import io.moldau.common.memory.MemoryUse;
-import io.moldau.log.storage.LogStorage;
-import io.moldau.log.storage.NioLogStorage;
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.node.Ran;
 import io.moldau.testing.Await;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -132,21 +128,6 @@ class LoadingBackupIT {
         return Ran.command((command + " -b " + servers).split(" "));
     }
 
-    /// Real disks that report [#usableBytes].
-    private LogStorage storage() {
-        var disk = new NioLogStorage();
-        return (LogStorage) Proxy.newProxyInstance(
-                LogStorage.class.getClassLoader(), new Class<?>[] {LogStorage.class}, (_, method, arguments) -> {
-                    try {
-                        return method.getName().equals("usableBytes")
-                                ? (Object) usableBytes
-                                : method.invoke(disk, arguments);
-                    } catch (InvocationTargetException e) {
-                        throw e.getCause();
-                    }
-                });
-    }
-
     private Node start(String name, NodeServices services) throws Exception {
         var settings = Map.of(
                 "listeners",
@@ -163,7 +144,7 @@ class LoadingBackupIT {
                 "file:" + folder.resolve("backups"));
         Node node = Node.start(
                 NodeConfig.fromProperties(settings),
-                services.withStorage(storage()).withFaults(new FaultHandler.Recording()));
+                services.withStorage(ReportedSpace.of(() -> usableBytes)).withFaults(new FaultHandler.Recording()));
         node.awaitReady(Duration.ofSeconds(60));
         return node;
     }

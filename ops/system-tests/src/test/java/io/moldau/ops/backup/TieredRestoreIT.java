@@ -6,10 +6,13 @@ import io.moldau.broker.Node;
 import io.moldau.broker.NodeServices;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.common.FaultHandler;
+import io.moldau.log.storage.LogStorage;
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.node.Ran;
+import io.moldau.testing.Await;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -46,6 +50,7 @@ class TieredRestoreIT {
 
     private final String servers = "127.0.0.1:" + NodeProcess.freePort();
     private final List<Node> nodes = new ArrayList<>();
+    private volatile long capacityBytes = 1L << 40;
 
     @BeforeEach
     void backUp() throws Exception {
@@ -101,6 +106,32 @@ class TieredRestoreIT {
     }
 
     @Test
+    void partitionsThatAreSmallerThanASegmentAreUploadedToo() throws Exception {
+        start("original", 1, Map.of());
+        moldau("configs set topic archive segment.bytes=1073741824 local.retention.ms=1")
+                .succeeded();
+        moldau("backup create").succeeded();
+        stop();
+        capacityBytes = 30 << 20;
+        start(
+                "restored",
+                1,
+                Map.of(
+                        "moldau.storage.short.bytes", Integer.toString(15 << 20),
+                        "moldau.storage.full.bytes", Integer.toString(4 << 20),
+                        "moldau.storage.reserve.bytes", "0"));
+
+        // It exits early if the disk is full for a moment.
+        moldau("backup restore");
+
+        Await.until(
+                "the restore is open",
+                Duration.ofSeconds(60),
+                () -> moldau("backup status").succeeded().contains("is open"));
+        assertAllCommittedRecordsAreRead();
+    }
+
+    @Test
     void aRestoreDoesNotNeedTheTiersStore() throws Exception {
         Path file = Files.createFile(folder.resolve("no-directory"));
         start("restored", 1, Map.of("moldau.store.url", "file:" + file, "moldau.store.timeout.ms", "1000"));
@@ -141,6 +172,16 @@ class TieredRestoreIT {
                 .sizeInBytes();
     }
 
+    private static long usedBytes(String logDir) {
+        return IntStream.range(0, PARTITIONS)
+                .mapToObj(partition -> new File(logDir, "archive-" + partition).listFiles())
+                .filter(Objects::nonNull)
+                .flatMap(Stream::of)
+                .filter(file -> file.getName().contains(".log"))
+                .mapToLong(File::length)
+                .sum();
+    }
+
     private Ran moldau(String command) throws Exception {
         return Ran.command((command + " -b " + servers).split(" "));
     }
@@ -172,8 +213,10 @@ class TieredRestoreIT {
                             ? "PLAINTEXT://" + servers + ",CONTROLLER://" + controller
                             : "PLAINTEXT://127.0.0.1:" + NodeProcess.freePort());
             settings.putAll(more);
+            LogStorage disk = ReportedSpace.of(() -> capacityBytes - usedBytes(settings.get("log.dirs")));
             nodes.add(Node.start(
-                    NodeConfig.fromProperties(settings), NodeServices.real().withFaults(new FaultHandler.Recording())));
+                    NodeConfig.fromProperties(settings),
+                    NodeServices.real().withStorage(disk).withFaults(new FaultHandler.Recording())));
             nodes.getLast().awaitReady(Duration.ofSeconds(60));
         }
     }
