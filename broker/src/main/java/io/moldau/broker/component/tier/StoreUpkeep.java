@@ -62,7 +62,18 @@ final class StoreUpkeep {
         if (storeId.equals(Uuid.ZERO)) {
             proposedStoreId =
                     proposedStoreId == null ? Uuid.random(node.platform().random()) : proposedStoreId;
-            logFailure(tiers.found(proposedStoreId));
+            try {
+                logFailure(tiers.found(proposedStoreId));
+            } catch (StoreException e) {
+                node.hazards()
+                        .raise(
+                                Hazard.TIER_STORE_UNUSABLE,
+                                "",
+                                "This broker cannot write the first object of the cluster's tiered storage to "
+                                        + tiers.objects().location() + " (" + e.kind() + "), so it uploads nothing"
+                                        + " and keeps its local segments. Run 'moldau store check'.");
+                throw e;
+            }
             return false;
         }
         try {

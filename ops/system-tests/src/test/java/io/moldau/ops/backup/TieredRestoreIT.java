@@ -6,6 +6,7 @@ import io.moldau.broker.Node;
 import io.moldau.broker.NodeServices;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.common.FaultHandler;
+import io.moldau.common.hazard.Hazard;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.node.Ran;
@@ -50,6 +51,7 @@ class TieredRestoreIT {
 
     private final String servers = "127.0.0.1:" + NodeProcess.freePort();
     private final List<Node> nodes = new ArrayList<>();
+    private NodeServices services = NodeServices.real();
     private volatile long capacityBytes = 1L << 40;
 
     @BeforeEach
@@ -134,11 +136,12 @@ class TieredRestoreIT {
     @Test
     void aRestoreDoesNotNeedTheTiersStore() throws Exception {
         Path file = Files.createFile(folder.resolve("no-directory"));
-        start("restored", 1, Map.of("moldau.store.url", "file:" + file, "moldau.store.timeout.ms", "1000"));
+        start("restored", 1, Map.of("moldau.store.url", "file:" + file));
 
         moldau("backup restore").succeeded();
 
         assertThat(localBytes(1, 0)).isGreaterThan((long) RECORDS * VALUE.length());
+        assertThat(services.hazards().count(Hazard.TIER_STORE_UNUSABLE)).isOne();
         assertAllCommittedRecordsAreRead();
     }
 
@@ -214,9 +217,8 @@ class TieredRestoreIT {
                             : "PLAINTEXT://127.0.0.1:" + NodeProcess.freePort());
             settings.putAll(more);
             LogStorage disk = ReportedSpace.of(() -> capacityBytes - usedBytes(settings.get("log.dirs")));
-            nodes.add(Node.start(
-                    NodeConfig.fromProperties(settings),
-                    NodeServices.real().withStorage(disk).withFaults(new FaultHandler.Recording())));
+            services = NodeServices.real().withStorage(disk).withFaults(new FaultHandler.Recording());
+            nodes.add(Node.start(NodeConfig.fromProperties(settings), services));
             nodes.getLast().awaitReady(Duration.ofSeconds(60));
         }
     }
