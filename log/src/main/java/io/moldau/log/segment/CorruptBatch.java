@@ -76,6 +76,9 @@ public final class CorruptBatch {
             return magic != 0;
         }
         int length = corrupt.prefix.getInt(RecordBatch.LENGTH_OFFSET);
+        if (length < 0) {
+            return true;
+        }
         return corrupt.isWithinFile(length)
                 && !TornWrite.mayExplain(file, position, RecordBatch.LOG_OVERHEAD + length)
                 && corrupt.syndrome(length) != 0;

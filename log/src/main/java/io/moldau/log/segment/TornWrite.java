@@ -29,12 +29,13 @@ final class TornWrite {
                 || (mayLackItsEnd(zeros, position, size) && !hasHeaderAt(file, (long) position + size));
     }
 
-    /// For a batch in which it is unknown which bytes are wrong.
+    /// For a batch with a wrong checksum, in which it is unknown which bytes are wrong.
     static boolean mayExplain(LogFile file, int position, int size) throws IOException {
         Zeros zeros = zeros(file, position, size);
-        return zeros.longest() >= SECTOR_BYTES
-                || zeros.initial() >= SECTOR_BYTES - position % SECTOR_BYTES
-                || mayLackItsEnd(zeros, position, size);
+        int inFirstSector = SECTOR_BYTES - position % SECTOR_BYTES;
+        // A base offset begins with zeros anyway, and no checksum depends on it.
+        boolean mayLackItsLength = inFirstSector > RecordBatch.LENGTH_OFFSET && zeros.initial() >= inFirstSector;
+        return zeros.longest() >= SECTOR_BYTES || mayLackItsLength || mayLackItsEnd(zeros, position, size);
     }
 
     private static boolean mayLackItsEnd(Zeros zeros, int position, int size) {

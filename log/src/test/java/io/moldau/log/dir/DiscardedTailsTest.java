@@ -186,6 +186,28 @@ class DiscardedTailsTest {
         assertThat(strayBytes(dirs)).isEqualTo(batchBytes);
     }
 
+    @ParameterizedTest(name = "{4}")
+    @CsvSource({
+        "4, 1000, 40, 7, corrupt records behind a sector that has only zeros of the offset",
+        "11, 0, 11, 0, a lost sector with most of the length",
+        "100, 8, 1, -1, a negative length"
+    })
+    void onlyZerosPassForATornWrite(int inFirstSector, int from, int length, int with, String why) throws IOException {
+        Arrays.fill(value, (byte) 'v');
+        writeAndLosePower(1);
+        int position = 512 - inFirstSector;
+        byte[] moved = new byte[position + batchBytes];
+        System.arraycopy(storage.readAll(FIRST), 0, moved, position, batchBytes);
+        storage.overwrite(FIRST, moved);
+        fill(position + from, length, with);
+
+        try (var file = storage.open(FIRST, LogStorage.Access.READ)) {
+            assertThat(CorruptBatch.cannotBeTorn(file, position, moved.length))
+                    .as(why)
+                    .isEqualTo(with != 0);
+        }
+    }
+
     @Test
     void aLastBatchThatLacksAnySectorIsNoStrayLog() throws IOException {
         flushed = true;
