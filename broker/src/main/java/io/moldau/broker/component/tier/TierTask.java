@@ -156,13 +156,11 @@ final class TierTask implements Task {
         return partition.log().logDir().equals(directory);
     }
 
+    /// The quota is sized for the rate of producers, and protects clients that a restore does not have.
     private void updateQuota() {
-        quota.update(
-                node.resolver()
-                        .ofBroker(
-                                TieredStorageKeys.COPY_MAX_BYTES_PER_SECOND,
-                                node.image().configs()),
-                node.time().nanoseconds());
+        long bytesPerSecond = node.resolver()
+                .ofBroker(TieredStorageKeys.COPY_MAX_BYTES_PER_SECOND, node.image().configs());
+        quota.update(isRestoring() ? Long.MAX_VALUE : bytesPerSecond, node.time().nanoseconds());
     }
 
     private void beginRound() throws StoreException {

@@ -92,7 +92,7 @@ class TieredRestoreIT {
 
     @Test
     void noReplicaHoldsTheWholeHistory() throws Exception {
-        start("restored", 2, Map.of());
+        start("restored", 2, Map.of("remote.log.manager.copy.max.bytes.per.second", "1"));
 
         moldau("backup restore --replicas 2").succeeded();
 
