@@ -1,5 +1,6 @@
 package io.moldau.metadata.controller.op;
 
+import io.moldau.metadata.image.BrokerMode;
 import io.moldau.metadata.image.ClusterImage;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
@@ -100,11 +101,13 @@ public final class StopSafety {
             }
         }
         Verdict verdict = verdict(nodeId, voter, image, quorum, topic -> attainable.getOrDefault(topic, 1));
+        // A drain moves those replicas too.
+        int unavoidable = image.cluster().mode(nodeId).state() == BrokerMode.State.DRAINING ? 0 : neverSafe;
         // A third controller that does not vote yet may be about to.
         boolean quorumCanSpareOne = quorum == null
                 || quorum.voters().size() > 2
                 || image.cluster().controllers().size() > 2;
-        return verdict.blockedPartitions() > neverSafe || (verdict.quorumBlocked() && quorumCanSpareOne);
+        return verdict.blockedPartitions() > unavoidable || (verdict.quorumBlocked() && quorumCanSpareOne);
     }
 
     private static @Nullable String againstQuorum(

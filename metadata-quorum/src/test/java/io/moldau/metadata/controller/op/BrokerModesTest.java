@@ -192,6 +192,15 @@ class BrokerModesTest {
     }
 
     @Test
+    void aStopWaitsForTheDrainOfASingleReplica() {
+        partition(0, List.of(0), List.of(0));
+        change(0, Action.DRAIN);
+
+        assertThat(requestStop(0, NO_VOTERS)).containsExactly("t-0 would be offline");
+        assertThat(image.cluster().mode(0).inMaintenance()).isFalse();
+    }
+
+    @Test
     void aPermissionEndsWithItsLeaseOrItsProcess() {
         requestStop(0, NO_VOTERS);
         assertThat(PermitStop.ended(image, NOW_MS + PermitStop.LEASE_MS - 1)).isEmpty();
