@@ -73,7 +73,7 @@ public final class ReplicaLoader {
         this.partitions = partitions;
         this.state = state;
         this.steps = context.steps();
-        this.uploads = new UploadWait(context);
+        this.uploads = new UploadWait(context, partitions);
     }
 
     /// Completes when the controller has the outcome, which may be a problem.

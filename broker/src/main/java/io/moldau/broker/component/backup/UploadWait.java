@@ -3,8 +3,10 @@ package io.moldau.broker.component.backup;
 import io.moldau.broker.component.tier.LocalSegments;
 import io.moldau.broker.config.StoreKeys;
 import io.moldau.broker.replica.Partition;
+import io.moldau.broker.replica.PartitionRegistry;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.log.retention.RetentionPolicy;
+import io.moldau.log.space.DirectorySpace;
 import io.moldau.log.space.SpaceLevel;
 import io.moldau.metadata.image.TiersImage;
 import java.io.IOException;
@@ -21,17 +23,28 @@ final class UploadWait {
     private static final int MAX_TIMEOUTS = 4;
 
     private final BackupContext context;
+    private final PartitionRegistry partitions;
     private @Nullable TiersImage seen;
     private long seenMs;
 
-    UploadWait(BackupContext context) {
+    UploadWait(BackupContext context, PartitionRegistry partitions) {
         this.context = context;
+        this.partitions = partitions;
+    }
+
+    boolean isNeeded(Partition partition) {
+        return (expired(partition).size() > MAX_EXPIRED_SEGMENTS
+                        || uploadsWouldFreeSpace(partition.log().space()))
+                && uploadsProgress();
     }
 
     /// Many small partitions can fill the disk although none of them has a backlog.
-    boolean isNeeded(Partition partition) {
-        boolean isShort = partition.log().space().level() != SpaceLevel.AMPLE;
-        return (isShort || expired(partition).size() > MAX_EXPIRED_SEGMENTS) && uploadsProgress();
+    private boolean uploadsWouldFreeSpace(DirectorySpace directory) {
+        return directory.level() != SpaceLevel.AMPLE
+                && partitions.onlinePartitions().stream()
+                        .anyMatch(it -> it.settings().tier().limitsLocalLog()
+                                && it.log().space().volume().equals(directory.volume())
+                                && !expired(it).isEmpty());
     }
 
     /// Only closed segments are uploaded, and a small partition has no other.
