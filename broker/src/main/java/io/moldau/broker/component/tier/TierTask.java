@@ -159,8 +159,11 @@ final class TierTask implements Task {
     /// The quota is sized for the rate of producers, and protects clients that a restore does not have.
     private void updateQuota() {
         long bytesPerSecond = node.resolver()
-                .ofBroker(TieredStorageKeys.COPY_MAX_BYTES_PER_SECOND, node.image().configs());
-        quota.update(isRestoring() ? Long.MAX_VALUE : bytesPerSecond, node.time().nanoseconds());
+                .ofBroker(
+                        TieredStorageKeys.COPY_MAX_BYTES_PER_SECOND,
+                        node.image().configs());
+        quota.update(
+                isRestoring() ? Long.MAX_VALUE : bytesPerSecond, node.time().nanoseconds());
     }
 
     private void beginRound() throws StoreException {

@@ -92,7 +92,6 @@ public final class GroupShard implements CoordinatorShard {
     private final GroupDescriber describer;
     private final StreamsGroupDescriber streamsDescriber;
     private final CommittedOffsets offsets;
-    private final OffsetFetches fetches;
     private final PlannedChanges changes;
 
     public GroupShard(GroupCoordinatorConfig config, RandomGenerator random, GroupSurroundings surroundings) {
@@ -123,7 +122,6 @@ public final class GroupShard implements CoordinatorShard {
         this.describer = new GroupDescriber(groups, planner);
         this.streamsDescriber = new StreamsGroupDescriber(groups, streams.memory());
         this.offsets = new CommittedOffsets(timeline, groups, classic, config, this.offsetMemory, surroundings.image());
-        this.fetches = new OffsetFetches(offsets);
     }
 
     /// Plans an operation; where it is refused, nothing of the plan remains.
@@ -326,9 +324,22 @@ public final class GroupShard implements CoordinatorShard {
         return out.build();
     }
 
+    /// Stable offsets are read from the latest state and answered once that is committed; others are whatever is
+    /// committed now.
     CoordinatorResult fetchOffsets(
             OffsetFetchRequestGroup request, boolean requireStable, Reply<OffsetFetchResponseGroup> reply) {
-        return fetches.fetch(request, requireStable, reply);
+        var response = offsets.fetch(request, !requireStable, requireStable);
+        if (!requireStable) {
+            return new CoordinatorResult.Builder().answer(reply, response).build();
+        }
+        return new CoordinatorResult.Builder()
+                .then(Completion.answer(
+                        reply,
+                        response,
+                        error -> new OffsetFetchResponseGroup()
+                                .setGroupId(request.groupId())
+                                .setErrorCode(ClassicGroups.storeError(error).code())))
+                .build();
     }
 
     CoordinatorResult deleteOffsets(OffsetDeleteRequestData request, Reply<OffsetDeleteResponseData> reply) {

@@ -6,7 +6,6 @@ import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
 import io.moldau.wire.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -69,42 +68,6 @@ class CommittedOffsetsTest {
         assertThat(it.committed("t", 0)).isEqualTo(8);
         assertThat(stable.get().topics().getFirst().partitions().getFirst().committedOffset())
                 .isEqualTo(8);
-    }
-
-    @Test
-    void aReplacedCoordinatorReturnsNoStableOffsets() {
-        it.commitError("", -1);
-
-        it.refuseNextWrite(Errors.NOT_LEADER_OR_FOLLOWER);
-        assertThat(it.fetch(true, "t", 0).get().errorCode()).isEqualTo(Errors.NOT_COORDINATOR.code());
-
-        // Its followers fetch from the successor.
-        it.holdCommits();
-        assertThat(it.fetch(true, "t", 0).isThere()).isFalse();
-    }
-
-    @Test
-    void aCoordinatorThatLacksReplicasOrDiskSpaceStillReturnsStableOffsets() {
-        it.commitError("", -1);
-
-        for (var error : List.of(Errors.NOT_ENOUGH_REPLICAS, Errors.KAFKA_STORAGE_ERROR)) {
-            it.refuseNextWrite(error);
-            var topic = it.fetch(true, "t", 0).get().topics().getFirst();
-            assertThat(topic.partitions().getFirst().committedOffset()).isEqualTo(7);
-        }
-    }
-
-    @Test
-    void theLeadershipCheckOfAFetchChangesNoState() {
-        it.commitError("", -1);
-        int records = it.log().size();
-        var before = it.fetchAll().get();
-        assertThat(it.log()).hasSize(records);
-
-        assertThat(it.fetch(true, "t", 0).get().errorCode()).isZero();
-        it.restart();
-
-        assertThat(it.fetchAll().get()).isEqualTo(before);
     }
 
     @Test
