@@ -213,13 +213,12 @@ public final class BackupRun {
         begun = true;
     }
 
-    /// A checkpoint's name has only the time at which its run began.
     private @Nullable SavedCut readResumable(@Nullable CutName running, @Nullable CutName cut) throws StoreException {
         if (running == null || (cut != null && running.timeMs() <= cut.timeMs())) {
             return null;
         }
         SavedCut saved = readIntact(BackupStore.RUNNING, running);
-        return saved != null && own.wasActive(running, saved.getTimeMs()) ? saved : null;
+        return saved != null && own.contains(running, saved) ? saved : null;
     }
 
     private @Nullable CutName newestOwn(String area) throws StoreException {
@@ -456,6 +455,7 @@ public final class BackupRun {
                         checkpoint,
                         SavedCut.newBuilder()
                                 .setTimeMs(confirmedMs)
+                                .addRecords(OwnCuts.activationOf(context.node().image()))
                                 .setFull(state.getFull())
                                 .addAllChains(chains.values())
                                 .build());

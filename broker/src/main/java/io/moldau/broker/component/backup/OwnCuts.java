@@ -4,7 +4,11 @@ import io.moldau.broker.backup.CutName;
 import io.moldau.common.Uuid;
 import io.moldau.metadata.image.ActivationIds;
 import io.moldau.metadata.image.MetadataHistory;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.message.SavedCut;
 import io.moldau.metadata.record.BackupRecord;
+import io.moldau.metadata.record.MetadataRecord;
+import io.moldau.metadata.record.MetadataRecords;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -23,12 +27,12 @@ record OwnCuts(MetadataHistory history, BackupRecord state) {
     /// Whether the metadata has it as the last cut, or has a run that may have written it without reporting it.
     boolean contains(CutName name) {
         boolean interrupted = state.hasRun() || !state.getProblem().isEmpty();
-        return isLast(name) || (interrupted && wasActive(name, name.timeMs()));
+        return isLast(name) || (interrupted && wasActive(name.run(), name.timeMs()));
     }
 
     /// Present if the source's newest cut is another cluster's. The mark of an incomplete cut replaces the hash.
     Optional<String> hazard(@Nullable CutName newest) {
-        if (newest == null || isLast(newest) || newest.isIncomplete() || wasActive(newest, newest.timeMs())) {
+        if (newest == null || isLast(newest) || newest.isIncomplete() || wasActive(newest.run(), newest.timeMs())) {
             return Optional.empty();
         }
         return Optional.of("The cut of " + Instant.ofEpochMilli(newest.timeMs()) + " has this cluster's source, but is"
@@ -41,12 +45,27 @@ record OwnCuts(MetadataHistory history, BackupRecord state) {
         return name.path().equals(state.getLast().getCut());
     }
 
-    /// Whether the run began in an activation of this history that still lasted at that time. After a rollback, or in
-    /// a copy, the original has continued the last activation of the snapshot.
-    boolean wasActive(CutName name, long timeMs) {
+    /// What a checkpoint records of its history. A long run can outlast the activation in its name.
+    static MetadataRecord activationOf(MetadataImage image) {
+        return MetadataHistory.activation(image.history().lastActivationId(), -1);
+    }
+
+    /// Whether its last write belongs to this history, as its name shows only for the start of its run.
+    boolean contains(CutName name, SavedCut checkpoint) {
+        String run = checkpoint.getRecordsList().stream()
+                .flatMap(record -> record.getNoOp().getActivationsList().stream())
+                .map(activation -> tag(MetadataRecords.uuid(activation.getId())))
+                .findFirst()
+                .orElse(name.run());
+        return wasActive(run, checkpoint.getTimeMs());
+    }
+
+    /// Whether the run has an activation of this history that still lasted at that time. After a rollback, or in a
+    /// copy, the original has continued the last activation of the snapshot.
+    private boolean wasActive(String run, long timeMs) {
         long endMs = Long.MAX_VALUE;
         for (MetadataHistory.Activation activation : history.activations().reversed()) {
-            if (name.run().startsWith(tag(activation.id()))) {
+            if (run.startsWith(tag(activation.id()))) {
                 return timeMs <= endMs;
             }
             endMs = ActivationIds.previousTimestampMs(activation.id());

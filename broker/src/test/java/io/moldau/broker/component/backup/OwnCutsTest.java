@@ -6,6 +6,7 @@ import io.moldau.broker.backup.CutName;
 import io.moldau.metadata.image.ActivationIds;
 import io.moldau.metadata.image.MetadataHistory;
 import io.moldau.metadata.image.MetadataHistory.Activation;
+import io.moldau.metadata.message.SavedCut;
 import io.moldau.metadata.record.BackupRecord;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -40,6 +41,21 @@ class OwnCutsTest {
 
         assertThat(own.contains(name)).as(why).isEqualTo(isOwn);
         assertThat(own.hazard(name).isPresent()).as(why).isEqualTo(isReported);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, false", "1, true", "2, false"})
+    void aCheckpointCountsByTheActivationOfItsLastWrite(int activation, boolean isOwn) {
+        var state = BackupRecord.getDefaultInstance();
+        String run = new OwnCuts(history(activations.subList(0, 1)), state).newRun(random);
+        SavedCut checkpoint = SavedCut.newBuilder()
+                .setTimeMs(3_000)
+                .addRecords(
+                        MetadataHistory.activation(activations.get(activation).id(), -1))
+                .build();
+        var own = new OwnCuts(history(activations.subList(0, 2)), state);
+
+        assertThat(own.contains(new CutName("source", 1_500, run), checkpoint)).isEqualTo(isOwn);
     }
 
     private static MetadataHistory history(List<Activation> activations) {
