@@ -6,10 +6,8 @@ import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
@@ -85,29 +83,25 @@ public final class StopSafety {
     /// needs all its replicas, or a quorum of two, is never safe, and no reason to wait.
     public static boolean waitingHelps(
             int nodeId, boolean voter, MetadataImage image, @Nullable Quorum quorum, ToIntFunction<String> minInsync) {
-        Map<String, Integer> attainable = new HashMap<>();
-        int neverSafe = 0;
+        ClusterImage cluster = image.cluster();
+        boolean draining = cluster.mode(nodeId).state() == BrokerMode.State.DRAINING;
         for (TopicImage topic : image.topics().topics()) {
-            int most = 0;
+            int min = minInsync.applyAsInt(topic.name());
             for (PartitionRegistration partition : topic.partitions().values()) {
-                most = Math.max(most, partition.replicas().size());
-            }
-            int min = Math.max(1, Math.min(minInsync.applyAsInt(topic.name()), most - 1));
-            attainable.put(topic.name(), min);
-            for (PartitionRegistration partition : topic.partitions().values()) {
-                if (partition.isr().contains(nodeId) && partition.replicas().size() <= min) {
-                    neverSafe++;
+                int others =
+                        partition.replicas().size() - partition.addingReplicas().size() - 1;
+                boolean canBeSpared =
+                        others > 0 || draining || !partition.addingReplicas().isEmpty();
+                if (canBeSpared && againstPartition(nodeId, "", partition, Math.min(min, others), cluster) != null) {
+                    return true;
                 }
             }
         }
-        Verdict verdict = verdict(nodeId, voter, image, quorum, topic -> attainable.getOrDefault(topic, 1));
-        // A drain moves those replicas too.
-        int unavoidable = image.cluster().mode(nodeId).state() == BrokerMode.State.DRAINING ? 0 : neverSafe;
         // A third controller that does not vote yet may be about to.
         boolean quorumCanSpareOne = quorum == null
                 || quorum.voters().size() > 2
-                || image.cluster().controllers().size() > 2;
-        return verdict.blockedPartitions() > unavoidable || (verdict.quorumBlocked() && quorumCanSpareOne);
+                || cluster.controllers().size() > 2;
+        return quorumCanSpareOne && againstQuorum(nodeId, voter, quorum, cluster) != null;
     }
 
     private static @Nullable String againstQuorum(

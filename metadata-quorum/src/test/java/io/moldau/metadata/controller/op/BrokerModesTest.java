@@ -192,6 +192,18 @@ class BrokerModesTest {
     }
 
     @Test
+    void aWiderPartitionOfTheTopicDoesNotLetBothReplicasOfAnotherStop() {
+        partition(0, List.of(0, 1), List.of(0, 1));
+        partition(1, List.of(2, 3, 0), List.of(2, 3));
+
+        requestStop(0, NO_VOTERS);
+        requestStop(1, NO_VOTERS);
+
+        assertThat(image.cluster().mode(0).inMaintenance()).isTrue();
+        assertThat(image.cluster().mode(1).inMaintenance()).isFalse();
+    }
+
+    @Test
     void aStopWaitsForTheDrainOfASingleReplica() {
         partition(0, List.of(0), List.of(0));
         change(0, Action.DRAIN);
