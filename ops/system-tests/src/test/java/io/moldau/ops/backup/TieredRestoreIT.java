@@ -193,6 +193,7 @@ class TieredRestoreIT {
     private void start(String name, int count, Map<String, String> more) throws Exception {
         String controller = "127.0.0.1:" + NodeProcess.freePort();
         for (int id = 1; id <= count; id++) {
+            String logDir = folder.resolve(name + "-" + id).toString();
             var settings = new HashMap<>(Map.of(
                     "node.id",
                     Integer.toString(id),
@@ -201,7 +202,7 @@ class TieredRestoreIT {
                     "controller.quorum.voters",
                     "1@" + controller,
                     "log.dirs",
-                    folder.resolve(name + "-" + id).toString(),
+                    logDir,
                     "transaction.state.log.num.partitions",
                     "1",
                     "remote.log.storage.system.enable",
@@ -216,7 +217,7 @@ class TieredRestoreIT {
                             ? "PLAINTEXT://" + servers + ",CONTROLLER://" + controller
                             : "PLAINTEXT://127.0.0.1:" + NodeProcess.freePort());
             settings.putAll(more);
-            LogStorage disk = ReportedSpace.of(() -> capacityBytes - usedBytes(settings.get("log.dirs")));
+            LogStorage disk = ReportedSpace.of(() -> capacityBytes - usedBytes(logDir));
             services = NodeServices.real().withStorage(disk).withFaults(new FaultHandler.Recording());
             nodes.add(Node.start(NodeConfig.fromProperties(settings), services));
             nodes.getLast().awaitReady(Duration.ofSeconds(60));
