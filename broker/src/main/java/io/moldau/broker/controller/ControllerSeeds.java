@@ -76,14 +76,19 @@ public final class ControllerSeeds {
                 || first.port() != bootstrap.getFirst().port();
     }
 
+    /// A founder may be listed by an address of this machine that it does not listen on. If it is listed by one that
+    /// it does, the others are other nodes.
     private static List<ControllerAddress> othersOf(NodeConfig config) {
-        return config.bootstrapServers().stream()
-                .filter(server -> !isOwnController(config, server))
+        List<NodeConfig.HostPort> servers = config.bootstrapServers();
+        boolean byListener = config.get(MoldauKeys.JOIN_ONLY)
+                || servers.stream().anyMatch(server -> isOwnController(config, server, /* byListener= */ true));
+        return servers.stream()
+                .filter(server -> !isOwnController(config, server, byListener))
                 .map(server -> new ControllerAddress(ControllerAddress.UNKNOWN, server.host(), server.port()))
                 .toList();
     }
 
-    private static boolean isOwnController(NodeConfig config, NodeConfig.HostPort server) {
+    private static boolean isOwnController(NodeConfig config, NodeConfig.HostPort server, boolean byListener) {
         boolean ownPort = config.listeners().stream()
                 .anyMatch(own -> config.isControllerListener(own.listenerName()) && own.port() == server.port());
         if (!ownPort) {
@@ -92,7 +97,7 @@ public final class ControllerSeeds {
         try {
             for (InetAddress address : InetAddress.getAllByName(server.host())) {
                 if ((address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null)
-                        && (!config.get(MoldauKeys.JOIN_ONLY) || listensOn(config, address))) {
+                        && (!byListener || listensOn(config, address))) {
                     return true;
                 }
             }
