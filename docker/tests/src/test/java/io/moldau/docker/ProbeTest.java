@@ -64,6 +64,16 @@ class ProbeTest {
     }
 
     @Test
+    void aControllerThatDoesNotRespondIsNotAwaitedToTheEnd() throws Exception {
+        Programs.Result result = awaitStop(
+                60,
+                () -> response(false, false, true)
+                        .replace("{", "{\"reasons\":[\"the active controller has not decided: timeout\"],"));
+
+        assertThat(result.status()).isZero();
+    }
+
+    @Test
     void theWaitIsLimitedAndNamesItsReason() throws Exception {
         Programs.Result result = awaitStop(0, () -> response(false, false, true));
 
@@ -92,6 +102,8 @@ class ProbeTest {
             return Programs.run(
                     directory,
                     Map.of(
+                            "UNDECIDED_SECONDS",
+                            "2",
                             "MOLDAU_ADMIN_LISTENER",
                             "http://127.0.0.1:" + server.getAddress().getPort()),
                     List.of(probe, "--for", Integer.toString(seconds), "/safe-to-stop"));
