@@ -54,7 +54,8 @@ spec:
       {{- end }}
       {{- end }}
       containers:
-        - name: check
+        # As in the nodes' pods, whose variables may refer to it.
+        - name: moldau
           image: {{ printf "%s:%s" $.Values.image.repository $.Values.image.tag | quote }}
           imagePullPolicy: {{ $.Values.image.pullPolicy }}
           command: [bash, /etc/moldau/upgrade-check]
@@ -69,7 +70,12 @@ spec:
           terminationMessagePolicy: FallbackToLogsOnError
           resources:
             requests: {cpu: 100m, memory: 384Mi}
-            limits: {memory: 384Mi}
+            limits:
+              memory: 384Mi
+              {{- /* A namespace's quota may require one. */}}
+              {{- if dig "limits" "cpu" "" ($nodes.resources | default dict) }}
+              cpu: "1"
+              {{- end }}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
