@@ -9,11 +9,10 @@ import java.nio.file.StandardCopyOption;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
-/// Reports the progress of a start to a service manager, in one line: `starting`, `waiting` for the quorum, or
-/// `ready` and the admin listener's URL. Written by a thread of its own, which ends when the node is ready.
+/// Reports the progress of a start to a service manager, in one line: `starting`, `waiting` for the quorum or
+/// an operator, or `ready` and the admin listener's URL. Its thread ends when the node is ready.
 final class StatusFile {
 
     static final String VARIABLE = "MOLDAU_STATUS_FILE";
@@ -41,19 +40,14 @@ final class StatusFile {
 
     private void follow(Hazards hazards, CompletableFuture<String> ready) {
         while (!ready.isDone()) {
-            write(waitsForQuorum(hazards) ? "waiting" : "starting");
+            write(isWaiting(hazards) ? "waiting" : "starting");
             ready.copy().completeOnTimeout("", STEP_MS, TimeUnit.MILLISECONDS).join();
         }
         write("ready " + ready.join());
     }
 
-    private static boolean waitsForQuorum(Hazards hazards) {
-        return Stream.of(
-                        Hazard.QUORUM_NOT_FOUNDED,
-                        Hazard.NO_QUORUM,
-                        Hazard.VOTER_RECOVERING,
-                        Hazard.WAITING_FOR_CONTROLLER)
-                .anyMatch(kind -> hazards.count(kind) > 0);
+    static boolean isWaiting(Hazards hazards) {
+        return hazards.awaitsOperator() || hazards.count(Hazard.WAITING_FOR_CONTROLLER) > 0;
     }
 
     private void write(String line) {
