@@ -74,14 +74,16 @@ public final class Main {
         SettingsCheck.checkScramUser(config, loaded.findings());
         loaded.findings().warnings().forEach(ProcessOutput::warning);
         NodeServices services = AdministeredNode.processServices();
-        var ready = new CompletableFuture<String>();
-        StatusFile.keep(System.getenv(), services.hazards(), ready);
+        var started = new CompletableFuture<StatusFile.Started>();
+        StatusFile.keep(System.getenv(), services.hazards(), started);
         var node = AdministeredNode.start(config, services, version());
         // SIGTERM, SIGINT and System.exit all come by here.
         Runtime.getRuntime()
                 .addShutdownHook(Thread.ofPlatform().name("moldau-stop").unstarted(() -> stop(node)));
         awaitReady(node);
-        ready.complete(Objects.requireNonNullElse(node.adminUrl(), ""));
+        started.complete(new StatusFile.Started(
+                Objects.requireNonNullElse(node.adminUrl(), ""),
+                node.node().view().serving()));
         ProcessOutput.status(
                 Announcement.of(node.node(), node.adminUrl(), version(), NodeSettings.dataOf(loaded.settings())));
         var _ = node.dialItself();

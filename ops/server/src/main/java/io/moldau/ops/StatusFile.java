@@ -9,6 +9,8 @@ import java.nio.file.StandardCopyOption;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /// Reports the progress of a start to a service manager, in one line: `starting`, `waiting` for the quorum or
@@ -17,6 +19,7 @@ final class StatusFile {
 
     static final String VARIABLE = "MOLDAU_STATUS_FILE";
 
+    private static final String READY = "ready ";
     private static final long STEP_MS = 200;
 
     private final Path file;
@@ -27,27 +30,37 @@ final class StatusFile {
         this.file = file;
     }
 
+    /// @param adminUrl empty if there is no admin listener
+    /// @param ready as `/ready` decides it. A controller has started long before it votes
+    record Started(String adminUrl, BooleanSupplier ready) {}
+
     /// Does nothing unless the environment names a file.
-    ///
-    /// @param ready completes with the admin listener's URL, which is empty if there is none
-    static void keep(Map<String, String> environment, Hazards hazards, CompletableFuture<String> ready) {
+    static void keep(Map<String, String> environment, Hazards hazards, CompletableFuture<Started> started) {
         String name = environment.getOrDefault(VARIABLE, "");
         if (!name.isEmpty()) {
             var status = new StatusFile(Path.of(name));
-            Thread.ofPlatform().name("moldau-status").daemon().start(() -> status.follow(hazards, ready));
+            Thread.ofPlatform().name("moldau-status").daemon().start(() -> status.follow(hazards, started));
         }
     }
 
-    private void follow(Hazards hazards, CompletableFuture<String> ready) {
-        while (!ready.isDone()) {
-            write(isWaiting(hazards) ? "waiting" : "starting");
-            ready.copy().completeOnTimeout("", STEP_MS, TimeUnit.MILLISECONDS).join();
+    private void follow(Hazards hazards, CompletableFuture<Started> started) {
+        while (true) {
+            String line = line(hazards, started.isDone() ? started.join() : null);
+            write(line);
+            if (line.startsWith(READY)) {
+                return;
+            }
+            new CompletableFuture<String>()
+                    .completeOnTimeout("", STEP_MS, TimeUnit.MILLISECONDS)
+                    .join();
         }
-        write("ready " + ready.join());
     }
 
-    static boolean isWaiting(Hazards hazards) {
-        return hazards.awaitsOperator() || hazards.count(Hazard.WAITING_FOR_CONTROLLER) > 0;
+    static String line(Hazards hazards, @Nullable Started started) {
+        if (started != null) {
+            return started.ready().getAsBoolean() ? READY + started.adminUrl() : "waiting";
+        }
+        return hazards.awaitsOperator() || hazards.count(Hazard.WAITING_FOR_CONTROLLER) > 0 ? "waiting" : "starting";
     }
 
     private void write(String line) {

@@ -16,6 +16,13 @@ class StatusFileTest {
         var hazards = new Hazards();
         hazards.raise(kind, "", "a cause");
 
-        assertThat(StatusFile.isWaiting(hazards)).isEqualTo(waiting);
+        assertThat(StatusFile.line(hazards, null)).isEqualTo(waiting ? "waiting" : "starting");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, waiting", "true, ready http://host"})
+    void aNodeThatHasStartedMustAlsoBeReady(boolean ready, String line) {
+        assertThat(StatusFile.line(new Hazards(), new StatusFile.Started("http://host", () -> ready)))
+                .isEqualTo(line);
     }
 }
