@@ -55,7 +55,13 @@ record StopPermission(NodeView node) {
                 granted && !safe ? own.quorumBlocked() : response.getQuorumBlocked(),
                 file.toString(),
                 granted,
-                !granted && mayWait(own));
+                !granted && (mayWait(own) || hasMoreObstacles(response, own)));
+    }
+
+    /// The controller can know more than the node, such as that a voter responds but lags.
+    static boolean hasMoreObstacles(PermitStopResponse response, Answers.Safe own) {
+        return (response.getQuorumBlocked() && !own.quorumBlocked())
+                || response.getBlockedPartitions() > own.blockedPartitions();
     }
 
     /// A controller of an earlier release never permits a stop that is not safe. Nothing depends on a fenced broker,
