@@ -79,8 +79,9 @@ public final class CorruptBatch {
         if (length < 0) {
             return true;
         }
+        boolean compressed = new RecordBatch().wrapHeader(corrupt.prefix, 0).compressionId() != 0;
         return corrupt.isWithinFile(length)
-                && !TornWrite.mayExplain(file, position, RecordBatch.LOG_OVERHEAD + length)
+                && !TornWrite.mayExplainAny(file, position, RecordBatch.LOG_OVERHEAD + length, compressed)
                 && corrupt.syndrome(length) != 0;
     }
 

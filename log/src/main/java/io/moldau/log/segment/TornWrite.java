@@ -14,6 +14,9 @@ final class TornWrite {
     /// Intact batches end with some zeros too, such as the count of headers.
     private static final int USUAL_FINAL_ZEROS = 64;
 
+    /// LZ4 ends with so many zeros, and uncompressed records with one, the count of headers.
+    private static final int END_MARK_BYTES = 4;
+
     /// The lengths of a batch's runs of zeros.
     private record Zeros(int initial, int longest, int last) {}
 
@@ -30,12 +33,15 @@ final class TornWrite {
     }
 
     /// For a batch with a wrong checksum, in which it is unknown which bytes are wrong.
-    static boolean mayExplain(LogFile file, int position, int size) throws IOException {
+    static boolean mayExplainAny(LogFile file, int position, int size, boolean compressed) throws IOException {
         Zeros zeros = zeros(file, position, size);
         int inFirstSector = SECTOR_BYTES - position % SECTOR_BYTES;
         // A base offset begins with zeros anyway, and no checksum depends on it.
         boolean mayLackItsLength = inFirstSector > RecordBatch.LENGTH_OFFSET && zeros.initial() >= inFirstSector;
-        return zeros.longest() >= SECTOR_BYTES || mayLackItsLength || mayLackItsEnd(zeros, position, size);
+        // A page can be written back in the middle of an append, so the zeros need not begin at a sector.
+        boolean mayLackItsEnd =
+                zeros.last() > (compressed ? END_MARK_BYTES : 1) || mayLackItsEnd(zeros, position, size);
+        return zeros.longest() >= SECTOR_BYTES || mayLackItsLength || mayLackItsEnd;
     }
 
     private static boolean mayLackItsEnd(Zeros zeros, int position, int size) {
