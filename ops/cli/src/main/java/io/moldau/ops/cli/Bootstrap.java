@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
 import java.util.function.Supplier;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.admin.AdminClientConfig;
@@ -37,35 +38,75 @@ public final class Bootstrap {
                 Long.parseLong(properties.getProperty(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, "30000")));
     }
 
+    /// Probes all addresses at once. Kafka's client picks one at random, and would spend its whole timeout on a hung
+    /// node, whose kernel still accepts connections.
+    ///
+    /// @return the properties with only the addresses that responded, or with all if none did
     /// @throws ToolException if none of the addresses takes a connection, with what happened at each
-    static void check(Properties properties, Machine machine) {
+    static Properties check(Properties properties, Machine machine) {
+        List<Contact> contacts = contacts(properties, machine);
+        List<String> responding = contacts.stream()
+                .filter(contact -> contact.probed().responded())
+                .map(Contact::address)
+                .toList();
+        if (!responding.isEmpty()) {
+            var reduced = new Properties();
+            reduced.putAll(properties);
+            reduced.put(
+                    asksControllers(properties)
+                            ? AdminClientConfig.BOOTSTRAP_CONTROLLERS_CONFIG
+                            : CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG,
+                    String.join(",", responding));
+            return reduced;
+        }
         ToolException mismatch = null;
         List<String> failures = new ArrayList<>();
-        for (String address : asked(properties).split(",", -1)) {
-            HostPort to = hostPort(address);
-            if (to == null) {
-                // The client names what is wrong with it.
-                return;
+        for (Contact contact : contacts) {
+            if (!contact.failure().isEmpty()) {
+                failures.add(contact.address() + ": " + contact.failure());
+            } else if (contact.probed().mismatch() == null) {
+                return properties;
+            } else {
+                mismatch = contact.probed().mismatch();
             }
-            String failure = machine.dial(to.host(), to.port());
-            if (!failure.isEmpty()) {
-                failures.add(address.strip() + ": " + failure);
-                continue;
-            }
-            ToolException found = machine.mismatch(to.host(), to.port(), properties);
-            if (found == null) {
-                return;
-            }
-            mismatch = found;
         }
         if (mismatch != null) {
             throw mismatch;
+        }
+        if (failures.isEmpty()) {
+            return properties;
         }
         String option = asksControllers(properties) ? "--bootstrap-controller" : "--bootstrap-server";
         throw new ToolException(
                 "No node can be reached: " + String.join("; ", failures) + ".",
                 "Start a node there ('moldau start'), check host, port and firewall, or name another address with "
                         + option + ". The command did not wait for --timeout.");
+    }
+
+    /// @param failure why there was no connection; empty if there was one
+    private record Contact(String address, String failure, Machine.Probed probed) {}
+
+    /// Empty if an address is malformed: the client names what is wrong with it.
+    private static List<Contact> contacts(Properties properties, Machine machine) {
+        List<Supplier<Contact>> probes = new ArrayList<>();
+        for (String address : asked(properties).split(",", -1)) {
+            HostPort to = hostPort(address);
+            if (to == null) {
+                return List.of();
+            }
+            probes.add(() -> {
+                String failure = machine.dial(to.host(), to.port());
+                return new Contact(
+                        address.strip(),
+                        failure,
+                        failure.isEmpty()
+                                ? machine.probe(to.host(), to.port(), properties)
+                                : new Machine.Probed(false, null));
+            });
+        }
+        return probes.stream()
+                .gather(Gatherers.mapConcurrent(probes.size(), Supplier::get))
+                .toList();
     }
 
     /// Whether a client that begins at one of these addresses is sent to others that it does not reach.

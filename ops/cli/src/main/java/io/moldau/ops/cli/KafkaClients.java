@@ -16,24 +16,24 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 record KafkaClients(Machine machine) implements Clients {
 
     @Override
-    public Producer<byte[], byte[]> producer(Properties properties) {
-        Bootstrap.check(properties, machine);
+    public Producer<byte[], byte[]> producer(Properties given) {
+        Properties properties = Bootstrap.check(given, machine);
         return Bootstrap.made(
                 properties,
                 () -> new KafkaProducer<>(properties, new ByteArraySerializer(), new ByteArraySerializer()));
     }
 
     @Override
-    public Consumer<byte[], byte[]> consumer(Properties properties) {
-        Bootstrap.check(properties, machine);
+    public Consumer<byte[], byte[]> consumer(Properties given) {
+        Properties properties = Bootstrap.check(given, machine);
         return Bootstrap.made(
                 properties,
                 () -> new KafkaConsumer<>(properties, new ByteArrayDeserializer(), new ByteArrayDeserializer()));
     }
 
     @Override
-    public ShareConsumer<byte[], byte[]> shareConsumer(Properties properties) {
-        Bootstrap.check(properties, machine);
+    public ShareConsumer<byte[], byte[]> shareConsumer(Properties given) {
+        Properties properties = Bootstrap.check(given, machine);
         return Bootstrap.made(
                 properties,
                 () -> new KafkaShareConsumer<>(properties, new ByteArrayDeserializer(), new ByteArrayDeserializer()));
@@ -41,7 +41,6 @@ record KafkaClients(Machine machine) implements Clients {
 
     /// A cluster behind the Admin client.
     Cluster cluster(Properties properties) {
-        Bootstrap.check(properties, machine);
-        return AdminCluster.connect(properties, machine);
+        return AdminCluster.connect(Bootstrap.check(properties, machine), machine);
     }
 }

@@ -51,22 +51,20 @@ final class ListenerProbe {
         this.tls = tls;
     }
 
-    /// Null if the protocols match, or if the cause is not certain.
-    @Nullable
-    ToolException mismatch() {
+    Machine.Probed probe() {
         String protocol = ClientSettings.protocol(client);
         boolean encrypted = protocol.endsWith("SSL");
         boolean sasl = protocol.startsWith("SASL");
         try (RawClient connection = connect(encrypted)) {
             greet(connection, sasl);
-            return null;
+            return new Machine.Probed(true, null);
         } catch (SocketTimeoutException | KafkaException e) {
             // A slow node, or TLS settings that the client itself will report.
             LOG.debug("the listener was not probed", e);
-            return null;
+            return new Machine.Probed(false, null);
         } catch (IOException | MalformedMessageException e) {
             LOG.debug("the listener closed the connection", e);
-            return cause(protocol, encrypted, sasl, e);
+            return new Machine.Probed(false, cause(protocol, encrypted, sasl, e));
         }
     }
 

@@ -32,10 +32,11 @@ public interface Machine {
     /// @param client properties of Kafka's client; those for TLS say whom to trust
     Answer get(URI uri, String authorization, Properties client);
 
-    /// Why the listener there does not fit the client's `security.protocol`; null if it does, or if that is not
-    /// certain.
-    @Nullable
-    ToolException mismatch(String host, int port, Properties client);
+    /// Sends one request with the client's `security.protocol`, and no credentials. Thread-safe, like [#dial].
+    Probed probe(String host, int port, Properties client);
+
+    /// @param mismatch why the listener does not fit that protocol; null if it does, or if that is not certain
+    record Probed(boolean responded, @Nullable ToolException mismatch) {}
 
     /// The home directory in the user's account, for when `HOME` is not set; no absolute path if there is none.
     String accountHome();

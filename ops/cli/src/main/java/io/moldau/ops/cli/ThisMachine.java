@@ -34,7 +34,6 @@ import javax.net.ssl.SSLContext;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -132,8 +131,8 @@ final class ThisMachine implements Machine {
     }
 
     @Override
-    public @Nullable ToolException mismatch(String host, int port, Properties client) {
-        return new ListenerProbe(host, port, client, () -> context(client).getSocketFactory()).mismatch();
+    public Probed probe(String host, int port, Properties client) {
+        return new ListenerProbe(host, port, client, () -> context(client).getSocketFactory()).probe();
     }
 
     @Override

@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Properties;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /// A machine on which nothing happens but what a test says.
 final class FakeMachine implements Machine {
@@ -102,9 +101,12 @@ final class FakeMachine implements Machine {
         return () -> told.add("stopping closed");
     }
 
+    /// Addresses that accept connections and do not respond.
+    final List<String> hung = new ArrayList<>();
+
     @Override
-    public @Nullable ToolException mismatch(String host, int port, Properties client) {
-        return null;
+    public Probed probe(String host, int port, Properties client) {
+        return new Probed(!hung.contains(host + ":" + port), null);
     }
 
     @Override

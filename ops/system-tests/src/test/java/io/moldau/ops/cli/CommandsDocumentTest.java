@@ -88,7 +88,8 @@ class CommandsDocumentTest {
                 `--bootstrap-controller`, `--timeout SECONDS`, and `--command-config FILE` with the TLS and SASL properties of
                 Kafka's Java client, in UTF-8 or ISO 8859-1. A [profile](#moldau-profile-set) stores address and properties.
                 A failed authentication or TLS handshake, and a `security.protocol` that does not match the listener, are reported
-                without waiting for the timeout. In JSON, an unknown offset, size or lag is -1.
+                without waiting for the timeout. Of several addresses, those that do not respond within 3 s are left out.
+                In JSON, an unknown offset, size or lag is -1.
 
                 | command | what it does |
                 |---|---|
