@@ -15,6 +15,7 @@ import io.moldau.metadata.quorum.Voter;
 import io.moldau.metadata.quorum.admission.Standing.Phase;
 import io.moldau.metadata.quorum.transport.RaftTransport;
 import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.metadata.recovery.Rehearsal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
@@ -222,14 +223,18 @@ public final class Admission implements AutoCloseable {
     }
 
     /// A voter of another cluster has sent a message of Raft to the voter with this key. Never blocks.
-    public void addressedByAnotherCluster(String key) {
+    ///
+    /// @param ownKey whether this voter has that key, as one that was recovered from the addressee's directory has
+    public void addressedByAnotherCluster(String key, boolean ownKey) {
         String id = Integer.toString(settings.nodeId());
         if ((key.equals(id) || key.startsWith(id + ".")) && openRequests.tryAcquire()) {
             thread.later(0, () -> {
                 openRequests.release();
                 MemberState state = memberState();
-                if (state != null) {
-                    MetadataImage applied = image.get();
+                MetadataImage applied = image.get();
+                if (Rehearsal.isRehearsal(applied.cluster().clusterId())) {
+                    secondCluster.addressedAsRehearsal();
+                } else if (state != null && !ownKey) {
                     boolean hasTopics = !applied.topics().topics().isEmpty()
                             || !applied.trash().isEmpty();
                     secondCluster.addressed(state.voters(), hasTopics, time.nanoseconds());

@@ -17,6 +17,7 @@ final class SecondCluster {
     private static final long STARTING_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(15);
     private static final String SUBJECT = "address of this controller";
+    private static final String ACTIVITY = "looking for another cluster at this address";
 
     private final AdmissionSettings settings;
     private final Hazards hazards;
@@ -48,7 +49,16 @@ final class SecondCluster {
         // Any other controller has listened or asked before it founded its cluster.
         if (settings.listenMs() == 0 && settings.listed().isEmpty() && !inUse) {
             refused = true;
-            faults.handle("looking for another cluster at this address", new Refusal(text()));
+            faults.handle(ACTIVITY, new Refusal(text()));
+        }
+    }
+
+    /// The same for a rehearsal, which always ends: it has the address of a voter of the original, so the original's
+    /// clients would write to it.
+    void addressedAsRehearsal() {
+        if (!refused) {
+            refused = true;
+            faults.handle(ACTIVITY, new Refusal(rehearsalText()));
         }
     }
 
@@ -57,6 +67,13 @@ final class SecondCluster {
             raised = false;
             hazards.clear(Hazard.FOREIGN_CONTROLLER, SUBJECT);
         }
+    }
+
+    private String rehearsalText() {
+        return "The controllers of another cluster expect their voter " + settings.nodeId() + " at this address, but "
+                + settings.directory() + " belongs to a rehearsal. Give the rehearsal other listeners. If you ran"
+                + " 'moldau quorum recover --rehearsal' on the original's directory by mistake, undo it: see"
+                + " 'Rehearsing a recovery' in the manual.";
     }
 
     private String text() {

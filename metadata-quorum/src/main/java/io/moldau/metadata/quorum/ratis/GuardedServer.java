@@ -289,10 +289,11 @@ final class GuardedServer {
     /// Ratis does not check this. After addresses have changed, one voter would be counted as two.
     private void checkAddressee(RaftRpcRequestProto header, @Nullable Uuid incarnation) throws IOException {
         String addressee = header.getReplyId().toStringUtf8();
-        if (!addressee.equals(server.getId().toString())) {
-            if (!isOwnGroup(header) || isForeign(incarnation)) {
-                admission.addressedByAnotherCluster(addressee);
-            }
+        boolean ownKey = addressee.equals(server.getId().toString());
+        if (!isOwnGroup(header) || isForeign(incarnation)) {
+            admission.addressedByAnotherCluster(addressee, ownKey);
+        }
+        if (!ownKey) {
             throw new IOException("this is controller " + server.getId() + ", not " + addressee);
         }
     }

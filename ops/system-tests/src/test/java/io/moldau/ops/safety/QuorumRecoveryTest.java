@@ -5,7 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.moldau.broker.Node;
+import io.moldau.broker.NodeServices;
 import io.moldau.broker.TestNode;
+import io.moldau.broker.config.NodeConfig;
+import io.moldau.common.FaultHandler;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.recovery.MetadataCopyFormat;
@@ -175,6 +179,40 @@ class QuorumRecoveryTest {
                 assertThat(working.faults()).isEmpty();
                 assertThat(broker.faults()).isEmpty();
             }
+        }
+    }
+
+    /// Its sole replicas would accept writes from the original's clients.
+    @Test
+    void aVoterThatWasConvertedToARehearsalByMistakeEnds() throws Exception {
+        Path data = folder.resolve("second");
+        String bootstrap = "controller.quorum.bootstrap.servers";
+        try (TestNode first = controller(1, folder.resolve("first"))) {
+            try (TestNode second = controller(2, data, bootstrap, controllers.get(1))) {
+                Await.whileTrue(() ->
+                        second.node().metadata().image().cluster().controllers().size() < 2);
+                succeed("quorum add 2 -B " + controllers.get(1));
+            }
+            succeed("quorum recover --rehearsal --confirm --data " + data);
+
+            var faults = new FaultHandler.Recording();
+            NodeConfig config = NodeConfig.fromProperties(Map.of(
+                    "node.id",
+                    "2",
+                    "process.roles",
+                    "controller",
+                    "log.dirs",
+                    data.toString(),
+                    "listeners",
+                    "CONTROLLER://" + controllers.get(2),
+                    bootstrap,
+                    controllers.get(1)));
+            try (Node _ = Node.start(config, NodeServices.real().withFaults(faults))) {
+                Await.whileTrue(() -> faults.faults().isEmpty());
+            }
+
+            assertThat(faults.faults().getFirst().cause()).hasMessageContaining("belongs to a rehearsal");
+            assertThat(first.faults()).isEmpty();
         }
     }
 
