@@ -1,10 +1,13 @@
 package io.moldau.broker.replica;
 
 import io.moldau.common.TopicIdPartition;
+import io.moldau.common.Uuid;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.common.hazard.Hazards;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.dir.LogDirs;
+import io.moldau.metadata.controller.ReplicaReports;
+import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.LocalReplicaChanges;
 import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataImage;
@@ -140,11 +143,33 @@ public final class LeaderlessReplicas implements MetadataPublisher {
                         continue;
                     }
                 }
-                heartbeat.addAllPositions(recordEpochs(position, log));
+                List<ReplicaPosition> epochs = recordEpochs(position, log);
+                heartbeat.addAllPositions(
+                        logs.incompleteLogs().contains(next.getKey())
+                                ? ReplicaReports.markIncomplete(epochs, position)
+                                : epochs);
             }
             heartbeat.addPositions(position);
         }
         preloads.readLater(unread);
+    }
+
+    /// Stops reporting logs as incomplete whose replicas are in sync again. Called periodically by a thread that may
+    /// wait for the disk.
+    ///
+    /// @param brokerEpoch of this process. Metadata from before its registration shows the ISRs of the previous one
+    public static void forgetRepaired(PartitionRegistry partitions, LogDirs logs, long brokerEpoch) {
+        MetadataImage image = partitions.image();
+        if (!(image.cluster().broker(partitions.localId()) instanceof BrokerRegistration broker)
+                || broker.epoch() != brokerEpoch) {
+            return;
+        }
+        logs.incompleteLogs().removeIf(id -> {
+            PartitionRegistration partition = id.topicId().equals(Uuid.ZERO)
+                    ? image.topics().partition(id.topicPartition())
+                    : image.topics().partition(id.topicId(), id.partition());
+            return partition != null && partition.hasLeader() && partition.isr().contains(broker.id());
+        });
     }
 
     /// Where the last epoch with records ends, and those before it that end above the high watermark. None if that
@@ -258,7 +283,8 @@ public final class LeaderlessReplicas implements MetadataPublisher {
                 SUBJECT,
                 "No replica of " + example.topicPartition()
                         + (waiting.size() > 1 ? " and " + (waiting.size() - 1) + " more partitions" : "")
-                        + " is known to have every acknowledged record, after a power loss or a replaced or restored disk."
+                        + " is known to have every acknowledged record, after a power loss, a corrupt batch, or a"
+                        + " replaced or restored disk."
                         + " The longest log is elected once all replicas have reported. "
                         + (absent.isEmpty()
                                 ? "If this persists, check for a failed log directory or a corrupt log with 'moldau"

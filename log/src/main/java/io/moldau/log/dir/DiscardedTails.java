@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
@@ -45,6 +46,7 @@ final class DiscardedTails {
     private final Object unfinishedLock = new Object();
     private volatile ConcurrentMap<String, Object> deviceLocks = new ConcurrentHashMap<>();
     private volatile Consumer<Path> strayAdded = _ -> {};
+    private volatile BiConsumer<TopicIdPartition, Path> incomplete = (_, _) -> {};
     private volatile Predicate<Uuid> flushed = _ -> false;
 
     DiscardedTails(LogStorage storage, DirectorySpace space, Consumer<Path> deleteLater) {
@@ -58,7 +60,8 @@ final class DiscardedTails {
     ///
     /// @param onStray gets the log directory when a tail has become a stray log in it
     /// @param sharedLocks the same map for all log directories
-    void open(Consumer<Path> onStray, ConcurrentMap<String, Object> sharedLocks) {
+    void open(Consumer<Path> onStray, IncompleteLogs logs, ConcurrentMap<String, Object> sharedLocks) {
+        incomplete = logs::add;
         deviceLocks = sharedLocks;
         flushed = FlushedTopicFiles.mayBeListedIn(storage, logDir);
         strayAdded = onStray;
@@ -160,7 +163,12 @@ final class DiscardedTails {
     }
 
     private Path moveToStray(TopicIdPartition id, DiscardedTail tail, long nowMs) throws IOException {
-        Path folder = unusedName(ms -> FolderNames.tailName(id.topicPartition(), ms), nowMs);
+        // An intact batch after a torn one proves no loss: a power loss can leave that of unacknowledged appends.
+        boolean provesLoss = tail.isCorrupt();
+        TopicPartition partition = id.topicPartition();
+        Path folder = unusedName(
+                ms -> provesLoss ? FolderNames.pendingTailName(partition, ms) : FolderNames.tailName(partition, ms),
+                nowMs);
         Path unfinished = logDir.resolve(FolderNames.UNFINISHED_TAIL);
         try {
             storage.deleteTree(unfinished);
@@ -170,6 +178,9 @@ final class DiscardedTails {
             storage.syncDirectory(unfinished);
             storage.rename(unfinished, folder);
             strayAdded.accept(logDir);
+            if (provesLoss) {
+                incomplete.accept(id, folder);
+            }
             storage.syncDirectory(logDir);
             moveLaterSegments(tail, folder);
             storage.syncDirectory(folder);

@@ -20,6 +20,10 @@ final class FolderNames {
     private static final Pattern DAMAGED = Pattern.compile("(.+)\\.(damaged|discarded)([0-9a-f]{16})" + STRAY_SUFFIX);
     private static final long DAMAGED_KEPT_MS = TimeUnit.DAYS.toMillis(7);
 
+    private static final String PENDING_SUFFIX = ".pending" + STRAY_SUFFIX;
+    private static final Pattern PENDING_TAIL =
+            Pattern.compile("(.+)-(\\d{1,9})\\.tail[0-9a-f]{16}" + Pattern.quote(PENDING_SUFFIX));
+
     /// The copy of a tail while it is written, when its log still has the original. Any release deletes it at a start.
     static final String UNFINISHED_TAIL = "tail-0.unfinished" + DELETE_SUFFIX;
 
@@ -65,6 +69,23 @@ final class FolderNames {
     /// For a truncated tail that does not expire.
     static String tailName(TopicPartition partition, long nowMs) {
         return named(partition, "tail" + HexFormat.of().toHexDigits(nowMs), STRAY_SUFFIX);
+    }
+
+    /// The same while its log is one of the [IncompleteLogs]. An ordinary stray log for releases without those.
+    static String pendingTailName(TopicPartition partition, long nowMs) {
+        return named(partition, "tail" + HexFormat.of().toHexDigits(nowMs), PENDING_SUFFIX);
+    }
+
+    /// Null if it is not a [#pendingTailName].
+    static @Nullable TopicPartition partitionOfPendingTail(String name) {
+        var matcher = PENDING_TAIL.matcher(name);
+        return matcher.matches() ? new TopicPartition(matcher.group(1), Integer.parseInt(matcher.group(2))) : null;
+    }
+
+    /// What a folder with a [#pendingTailName] is renamed to.
+    static Path settledTail(Path pending) {
+        String name = String.valueOf(pending.getFileName());
+        return pending.resolveSibling(name.substring(0, name.length() - PENDING_SUFFIX.length()) + STRAY_SUFFIX);
     }
 
     /// Copies of corrupt logs and of truncated records have the same suffix, and reports of their own.

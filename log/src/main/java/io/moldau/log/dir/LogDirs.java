@@ -76,6 +76,7 @@ public final class LogDirs implements AutoCloseable {
     private final LogDirMoves moves;
     private final StrayFolders strayFolders;
     private final CorruptLogs corruptLogs;
+    private final IncompleteLogs incompleteLogs;
     private final LogTrash trash;
     /// Where partitions are to be that are not here yet (KIP-113).
     private final Map<TopicPartition, Path> preferred;
@@ -98,6 +99,8 @@ public final class LogDirs implements AutoCloseable {
         this.runMarks = new RunMarks(storage, List.of());
         this.strayFolders = new StrayFolders(storage, environment.time());
         this.corruptLogs = new CorruptLogs(storage, config.random(), strayFolders, doomed::addByName);
+        this.incompleteLogs = new IncompleteLogs(
+                storage, strayFolders, path -> directoryAt(path).isOnline());
         this.moves = new LogDirMoves(new Directories(), environment);
         this.trash = new LogTrash(new Directories(), environment, UNCONFIGURED, logs);
         this.preferred = Collections.synchronizedMap(new LinkedHashMap<>() {
@@ -211,7 +214,7 @@ public final class LogDirs implements AutoCloseable {
                 metrics.directoryOffline(directory.path());
                 continue;
             }
-            directory.discarded().open(dirs.strayFolders::added, deviceLocks);
+            directory.discarded().open(dirs.strayFolders::added, dirs.incompleteLogs, deviceLocks);
             dirs.adopt(directory, found);
         }
         if (dirs.directories.stream().noneMatch(LogDirectory::isOnline)) {
@@ -254,6 +257,11 @@ public final class LogDirs implements AutoCloseable {
     private void adopt(LogDirectory directory, FoundLogs found) {
         long nowMs = environment.time().milliseconds();
         missingFolders.addAll(directory.missingFolders());
+        try {
+            incompleteLogs.findIn(directory.path());
+        } catch (IOException e) {
+            directory.fail("Listing the truncated tails failed", e);
+        }
         directory.found().forEach((partition, summary) -> {
             var log = new PartitionLog(
                     LogDirectory.identity(partition, summary),
@@ -311,6 +319,11 @@ public final class LogDirs implements AutoCloseable {
     /// has given way to one that diverges from it.
     public Set<TopicIdPartition> missingFolders() {
         return Collections.unmodifiableSet(missingFolders);
+    }
+
+    /// The logs that may lack acknowledged records because of a corrupt batch.
+    public IncompleteLogs incompleteLogs() {
+        return incompleteLogs;
     }
 
     /// What the directories record about the process that uses them.

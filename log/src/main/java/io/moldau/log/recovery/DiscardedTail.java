@@ -38,7 +38,8 @@ public record DiscardedTail(LogSegment segment, int position, long offset, List<
     /// Whether the first batch was written whole and became corrupt later. False in doubt.
     public boolean isCorrupt() throws IOException {
         try {
-            return CorruptBatch.cannotBeTorn(segment.file(), position, segment.sizeInBytes());
+            return CorruptBatch.cannotBeTorn(segment.file(), position, segment.sizeInBytes())
+                    || CorruptBatch.hasCorruptOffset(segment.file(), position, segment.sizeInBytes(), offset);
         } catch (DiskException e) {
             e.throwUnlessReadError();
             return false;

@@ -85,6 +85,20 @@ public final class CorruptBatch {
                 && corrupt.syndrome(length) != 0;
     }
 
+    /// Whether the batch has a valid checksum and an offset that is wrong for another cause than a lost sector, which
+    /// would have zeroed its first bytes.
+    public static boolean hasCorruptOffset(LogFile file, int position, int end, long expected) throws IOException {
+        var corrupt = new CorruptBatch(file, position, end);
+        if (file.read(corrupt.prefix, position) < RecordBatch.HEADER_SIZE) {
+            return false;
+        }
+        long stated = corrupt.prefix.getLong(RecordBatch.BASE_OFFSET_OFFSET);
+        int zeroBits = Long.numberOfLeadingZeros(stated) / Byte.SIZE * Byte.SIZE;
+        boolean mayBeTorn = stated == 0 || stated == (expected & (-1L >>> zeroBits));
+        int length = corrupt.prefix.getInt(RecordBatch.LENGTH_OFFSET);
+        return !mayBeTorn && corrupt.isWithinFile(length) && corrupt.syndrome(length) == 0;
+    }
+
     private void found(int index, int wrongBits) {
         flipped = Integer.bitCount(wrongBits) == 1 ? index : -1;
         flippedBits = wrongBits;

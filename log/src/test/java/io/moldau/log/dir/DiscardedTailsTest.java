@@ -170,6 +170,9 @@ class DiscardedTailsTest {
         dirs.runMaintenance(time.milliseconds());
 
         assertThat(strayBytes(dirs)).isEqualTo((long) (batches - corrupt) * batchBytes);
+        assertThat(dirs.incompleteLogs().contains(PARTITION))
+                .as("a power loss can leave that of unacknowledged appends")
+                .isFalse();
     }
 
     @ParameterizedTest
@@ -184,6 +187,46 @@ class DiscardedTailsTest {
 
         assertThat(dirs.getOrCreate(PARTITION, CONFIG).logEndOffset()).isEqualTo(2);
         assertThat(strayBytes(dirs)).isEqualTo(batchBytes);
+    }
+
+    @Test
+    void aLogThatWasTruncatedAtACorruptBatchIsIncompleteUntilItIsInSync() throws IOException {
+        flushed = true;
+        Arrays.fill(value, (byte) 'v');
+        writeAndLosePower(3);
+        fill(2 * batchBytes + 1000, 40, 7);
+        assertThat(open().incompleteLogs().contains(PARTITION)).isTrue();
+        storage.cutPower(SimulatedStorage.Unforced.LOST);
+        open().close();
+
+        LogDirs dirs = open();
+        dirs.incompleteLogs().removeIf(_ -> false);
+        var renamed = new TopicIdPartition(PARTITION.topicId(), new TopicPartition("undeleted", 0));
+        var recreated = new TopicIdPartition(new Uuid(3, 4), PARTITION.topicPartition());
+        assertThat(dirs.incompleteLogs().contains(renamed)).isTrue();
+        assertThat(dirs.incompleteLogs().contains(recreated)).isFalse();
+
+        dirs.incompleteLogs().removeIf(id -> id.topicId().equals(PARTITION.topicId()));
+        assertThat(dirs.incompleteLogs().contains(PARTITION)).isFalse();
+        assertThat(strayBytes(dirs)).isEqualTo(batchBytes);
+        storage.cutPower(SimulatedStorage.Unforced.LOST);
+        assertThat(open().incompleteLogs().contains(PARTITION)).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 8, 7, true", "0, 8, -1, true", "1, 2, 7, true", "0, 8, 0, false"})
+    void aWrongBaseOffsetIsCorruptUnlessZerosExplainIt(int from, int length, int with, boolean corrupt)
+            throws IOException {
+        flushed = true;
+        Arrays.fill(value, (byte) 'v');
+        writeAndLosePower(3);
+        fill(2 * batchBytes + from, length, with);
+
+        LogDirs dirs = open();
+
+        assertThat(dirs.getOrCreate(PARTITION, CONFIG).logEndOffset()).isEqualTo(2);
+        assertThat(dirs.strays().get(DATA)).hasSize(corrupt ? 1 : 0);
+        assertThat(dirs.incompleteLogs().contains(PARTITION)).isEqualTo(corrupt);
     }
 
     @ParameterizedTest(name = "{4}")

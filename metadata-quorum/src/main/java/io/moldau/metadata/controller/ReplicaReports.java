@@ -32,13 +32,26 @@ public final class ReplicaReports {
     /// waited for, unless it counts as complete.
     private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(8);
 
+    /// As the high watermark of an entry before a partition's last, where earlier releases ignore it.
+    private static final long INCOMPLETE = -1;
+
     /// @param firstNanos when the first report of this leader epoch arrived
-    private record Report(int leaderEpoch, LogPosition position, long firstNanos, long lastNanos) {}
+    private record Report(int leaderEpoch, LogPosition position, boolean incomplete, long firstNanos, long lastNanos) {}
 
     /// @param sendsReports false for a broker of an older release
     private record Sender(long brokerEpoch, boolean sendsReports, Map<Key, Report> reports) {}
 
     private final Map<Integer, Sender> senders = new HashMap<>();
+
+    /// The entries that precede the position of a log that has been truncated at a corrupt batch.
+    ///
+    /// @param recordEpochs those that would precede it otherwise. None means the same as the position itself
+    public static List<ReplicaPosition> markIncomplete(List<ReplicaPosition> recordEpochs, ReplicaPosition position) {
+        return (recordEpochs.isEmpty() ? List.of(position) : recordEpochs)
+                .stream()
+                        .map(it -> it.toBuilder().setHighWatermark(INCOMPLETE).build())
+                        .toList();
+    }
 
     /// Takes the reports of a heartbeat whose broker epoch is the registered one, and drops the broker's outdated ones.
     public void add(MetadataImage image, BrokerHeartbeatRequest heartbeat, long nowNanos) {
@@ -50,6 +63,7 @@ public final class ReplicaReports {
             senders.keySet().removeIf(id -> image.cluster().broker(id) == null);
         }
         var recordEpochs = new HashMap<Key, List<LogPosition.EpochEnd>>();
+        var incomplete = new HashSet<Key>();
         for (ReplicaPosition it : heartbeat.getPositionsList()) {
             var key = new Key(MetadataRecords.uuid(it.getTopicId()), it.getPartitionId());
             List<LogPosition.EpochEnd> earlier = recordEpochs.computeIfAbsent(key, _ -> new ArrayList<>(2));
@@ -58,7 +72,11 @@ public final class ReplicaReports {
             if (known == null || known.leaderEpoch() <= it.getLeaderEpoch()) {
                 long first =
                         known != null && known.leaderEpoch() == it.getLeaderEpoch() ? known.firstNanos() : nowNanos;
-                sender.reports().put(key, new Report(it.getLeaderEpoch(), position, first, nowNanos));
+                sender.reports()
+                        .put(key, new Report(it.getLeaderEpoch(), position, incomplete.contains(key), first, nowNanos));
+            }
+            if (it.getHighWatermark() == INCOMPLETE) {
+                incomplete.add(key);
             }
             if (earlier.size() < LogPosition.MAX_RECORD_EPOCHS) {
                 earlier.add(new LogPosition.EpochEnd(it.getLastEpoch(), it.getEndOffset()));
@@ -82,6 +100,7 @@ public final class ReplicaReports {
         var key = new Key(topicId, partitionId);
         var positions = new HashMap<Integer, LogPosition>();
         var expected = new HashSet<Integer>();
+        var incomplete = new HashSet<Integer>();
         boolean olderRelease = false;
         boolean waitedEnough = false;
         for (int id : partition.replicas()) {
@@ -100,6 +119,9 @@ public final class ReplicaReports {
             int oldest = partition.leaderEpoch() - (image.cluster().isUnfenced(id) ? 0 : 1);
             if (report != null && report.leaderEpoch() >= oldest && report.leaderEpoch() <= partition.leaderEpoch()) {
                 positions.put(id, report.position());
+                if (report.incomplete()) {
+                    incomplete.add(id);
+                }
                 waitedEnough |= report.leaderEpoch() == partition.leaderEpoch()
                         && report.lastNanos() - report.firstNanos() >= MAX_WAIT_NANOS;
             } else if (sender.sendsReports()) {
@@ -114,7 +136,8 @@ public final class ReplicaReports {
         }
         // Reports end the wait, and below this level a broker may never send any.
         boolean allReport = image.features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_10);
-        return new ReportedLogs(positions, expected, olderRelease, flushed, flushed && allReport && !waitedEnough);
+        return new ReportedLogs(
+                positions, expected, olderRelease, flushed, flushed && allReport && !waitedEnough, incomplete);
     }
 
     public void clear() {

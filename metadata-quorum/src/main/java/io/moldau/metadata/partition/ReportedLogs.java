@@ -14,12 +14,14 @@ import java.util.function.IntPredicate;
 /// @param flushed whether records are acknowledged only after an fsync. A leader may then lose a tail that its
 ///     followers have without having lost a committed record
 /// @param waitsForMore whether an eligible leader still waits for the reports of brokers that may be starting
+/// @param incomplete brokers whose recovery has truncated a batch that was written whole, and may be acknowledged
 public record ReportedLogs(
         Map<Integer, LogPosition> positions,
         Set<Integer> expected,
         boolean includesOlderRelease,
         boolean flushed,
-        boolean waitsForMore) {
+        boolean waitsForMore,
+        Set<Integer> incomplete) {
 
     /// No replica has reported yet.
     public static final ReportedLogs NONE = new ReportedLogs(Map.of(), Set.of(), false, false);
@@ -30,16 +32,20 @@ public record ReportedLogs(
     /// No eligible leader waits for other brokers.
     public ReportedLogs(
             Map<Integer, LogPosition> positions, Set<Integer> expected, boolean includesOlderRelease, boolean flushed) {
-        this(positions, expected, includesOlderRelease, flushed, false);
+        this(positions, expected, includesOlderRelease, flushed, false, Set.of());
     }
 
-    /// Whether another replica's log proves that this one, which counts as complete, has lost records.
+    /// Whether its own report or another replica's log proves that this one, which counts as complete, has lost
+    /// records.
     ///
     /// @param ledEpoch the leader epoch in which the replica was the last leader, -1 if it was not
     boolean provesLoss(int brokerId, int ledEpoch) {
         LogPosition own = positions.get(brokerId);
         if (own == null) {
             return false;
+        }
+        if (incomplete.contains(brokerId)) {
+            return true;
         }
         for (LogPosition other : positions.values()) {
             // A replica in an earlier epoch may still have what an unclean election discarded.

@@ -316,6 +316,7 @@ public final class ReplicaComponent implements Component {
         partitions.checkUnsettledFollowers();
         kept.check();
         flushedTopics.storePending();
+        LeaderlessReplicas.forgetRepaired(partitions, logs, storage.registrar().brokerEpoch());
         LogRenewal renewing = renewal;
         if (renewing != null) {
             renewing.look();

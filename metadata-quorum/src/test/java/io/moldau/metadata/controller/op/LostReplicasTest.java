@@ -9,6 +9,7 @@ import io.moldau.common.Uuid;
 import io.moldau.metadata.controller.BrokerHeartbeats;
 import io.moldau.metadata.controller.BrokerProcesses;
 import io.moldau.metadata.controller.ControllerSettings;
+import io.moldau.metadata.controller.ReplicaReports;
 import io.moldau.metadata.controller.TestImages;
 import io.moldau.metadata.image.BackupState;
 import io.moldau.metadata.image.MetadataImage;
@@ -33,9 +34,11 @@ import io.moldau.metadata.record.TopicRecord;
 import io.moldau.wire.message.AssignReplicasToDirsRequestData;
 import io.moldau.wire.message.ElectLeadersRequestData;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -51,6 +54,7 @@ class LostReplicasTest {
     private final BrokerHeartbeats sessions = new BrokerHeartbeats(1L << 40);
     private BrokerHeartbeat heartbeat = new BrokerHeartbeat(SETTINGS);
     private final Map<Integer, List<EpochEnd>> logs = new HashMap<>();
+    private final Set<Integer> truncated = new HashSet<>();
     private boolean knowsCommits = true;
     private MetadataImage image = TestImages.withBrokers(3);
 
@@ -132,6 +136,12 @@ class LostReplicasTest {
                     .setLastEpoch(entry.epoch())
                     .setEndOffset(entry.endOffset())
                     .setHighWatermark(knowsCommits ? log[log.length - 1].endOffset() : 0));
+        }
+        if (truncated.contains(broker)) {
+            ReplicaPosition last = request.getPositions(log.length - 1);
+            var marked =
+                    ReplicaReports.markIncomplete(request.getPositionsList().subList(0, log.length - 1), last);
+            request.clearPositions().addAllPositions(marked).addPositions(last);
         }
         image = TestImages.apply(
                 image, heartbeat.plan(image, request.build(), sessions).records());
@@ -367,6 +377,46 @@ class LostReplicasTest {
         }
 
         assertThat(partition().leader()).isZero();
+    }
+
+    private void repeatReportFor(int seconds, int broker, long endOffset) {
+        long epoch = Objects.requireNonNull(image.cluster().broker(broker)).epoch();
+        sessions.touch(broker, epoch, 1_000, seconds * 1_000_000_000L);
+        report(broker, new EpochEnd(0, endOffset));
+    }
+
+    /// With 49 the truncated batch was never replicated.
+    @ParameterizedTest
+    @ValueSource(longs = {49, 50})
+    void aReplicaThatWasTruncatedAtACorruptBatchLeavesTheElectionToAnotherEligibleLeader(long otherEnd) {
+        flushedTopicLosesPower(0, 1);
+        truncated.add(0);
+        start(0, killed(0), 49);
+        repeatReportFor(60, 0, 49);
+        assertThat(partition().hasLeader()).isFalse();
+        assertThat(partition().elr()).containsExactly(1);
+
+        start(1, killed(1), otherEnd);
+
+        assertThat(partition().leader()).isOne();
+        assertThat(partition().uncleanEpoch()).isNotPositive();
+    }
+
+    /// The third replica may have left the ISR after the second, so the second's log proves nothing.
+    @ParameterizedTest
+    @CsvSource({"51, 2", "49, 1"})
+    void ifItWasTheOnlyEligibleLeaderTheLongestOfAllLogsLeads(long thirdEnd, int elected) {
+        flushedTopicLosesPower(0);
+        truncated.add(0);
+        start(0, killed(0), 49);
+        start(1, killed(1), 50);
+        repeatReports();
+        repeatReportFor(60, 1, 50);
+        assertThat(partition().hasLeader()).isFalse();
+
+        start(2, killed(2), thirdEnd);
+
+        assertThat(partition().leader()).isEqualTo(elected);
     }
 
     @Test

@@ -144,7 +144,8 @@ public final class Explanation {
         List<Integer> mayLead = partition.isr().isEmpty() ? partition.eligible() : partition.isr();
         if (mayLead.isEmpty() && partition.replicas().size() > 1) {
             causes.add(Finding.problem(
-                    "no replica is known to have every acknowledged record, after a power loss or a replaced or restored disk",
+                    "no replica is known to have every acknowledged record, after a power loss, a corrupt batch, or a"
+                            + " replaced or restored disk",
                     "Start all of brokers " + ids(partition.replicas())
                             + " with their data: the longest log is elected once all have reported. If all are running,"
                             + " one of their logs may be corrupt: restore its files and restart that broker with"
