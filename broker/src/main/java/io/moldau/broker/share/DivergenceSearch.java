@@ -49,7 +49,7 @@ final class DivergenceSearch {
         return true;
     }
 
-    /// The first offset that a later leader has written anew; [Long#MAX_VALUE] if there is none below the end.
+    /// The first offset that a later leader has overwritten; [Long#MAX_VALUE] if there is none below the end.
     long result() {
         return high == end ? Long.MAX_VALUE : high;
     }
