@@ -35,13 +35,13 @@ final class SlowKeys {
     ///
     /// @return the keys that have missed their goals; none between two samples
     List<Integer> sample(long nowNanos) {
-        if (window.readyCount() * WINDOW_PARTS >= window.size()
+        if (window.readyCount() * WINDOW_PARTS >= window.places()
                 || (!goals.isEmpty() && nowNanos - sampledNanos < SAMPLE_NANOS)) {
             return List.of();
         }
         var slow = new ArrayList<Integer>();
         var next = new HashMap<Integer, Long>();
-        int least = Math.max(window.size() / WINDOW_PARTS, ParkedKeys.ENOUGH_RECORDS + 1);
+        int least = Math.max(window.places() / WINDOW_PARTS, ParkedKeys.ENOUGH_RECORDS + 1);
         for (int key : window.keysWithAtLeast(least)) {
             if (goals.get(key) instanceof Long goal && window.byOffset().containsKey(goal)) {
                 slow.add(key);
