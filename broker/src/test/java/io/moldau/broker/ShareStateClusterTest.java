@@ -154,6 +154,46 @@ class ShareStateClusterTest {
         }
     }
 
+    /// Broker 3 stops before the start is written, and so lacks it as after a power loss.
+    @Test
+    void aStartThatAnUncleanElectionMayHaveLostIsTheLogStart() throws Exception {
+        var cluster = TestCluster.combined(data, 1).addBroker(2).addBroker(3);
+        try (cluster;
+                Admin admin =
+                        Admin.create(Map.of("bootstrap.servers", cluster.start().address(1, "PLAINTEXT")))) {
+            var created = admin.createTopics(List.of(
+                    new NewTopic("t", Map.of(0, List.of(1))),
+                    new NewTopic(ShareStateTopic.NAME, Map.of(0, List.of(2, 3)))
+                            .configs(Map.of("min.insync.replicas", "1", "unclean.leader.election.enable", "true"))));
+            created.all().get();
+            var id = created.topicId("t").get();
+            var topic = new Uuid(id.getMostSignificantBits(), id.getLeastSignificantBits());
+            var lost = new ShareRequests("lost", topic, 0);
+            var started = new ShareRequests("started", topic, 0);
+            var later = new ShareRequests("later", topic, 0);
+            ShareGroupState state = state(cluster, 1);
+            state.initialize(lost.initialize(1, -1)).get();
+            state.initialize(started.initialize(1, -1)).get();
+            state.write(started.write(1, 0, 7, 0)).get();
+            cluster.stop(3);
+            state.write(lost.write(1, 0, 5, 0)).get();
+            assertThat(startOffset(cluster, lost)).isEqualTo(5);
+
+            cluster.stop(2);
+            cluster.begin(3);
+            Await.until("the election", () -> startOffset(cluster, started) == 7);
+            state.initialize(later.initialize(1, -1)).get();
+
+            for (int load = 0; load < 2; load++) {
+                assertThat(startOffset(cluster, lost)).isZero();
+                assertThat(startOffset(cluster, later)).isEqualTo(-1);
+                cluster.stop(3);
+                cluster.begin(3);
+                Await.until("the load", () -> startOffset(cluster, started) == 7);
+            }
+        }
+    }
+
     private static KafkaShareConsumer<String, String> member(TestCluster cluster) {
         var consumer = new KafkaShareConsumer<>(
                 Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers(), "group.id", "g"),

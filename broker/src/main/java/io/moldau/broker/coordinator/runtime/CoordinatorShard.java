@@ -12,6 +12,11 @@ public interface CoordinatorShard {
     /// Where the shard's uncommitted changes are kept.
     Timeline timeline();
 
+    /// While loading, before the records of each batch.
+    ///
+    /// @param leaderEpoch in which the batch was written
+    default void onLoading(int leaderEpoch) {}
+
     /// Applies one record. A type this release does not know is skipped.
     ///
     /// @param producerId of the transaction the record belongs to, or -1

@@ -95,6 +95,7 @@ final class ShardReplay {
             var batch = batches.batch();
             next = batch.lastOffset() + 1;
             loadOffset = batch.baseOffset();
+            shard.onLoading(batch.partitionLeaderEpoch());
             for (var record : batch.records(DecompressionLimits.DEFAULT)) {
                 if (record.offset() < from) {
                     continue;

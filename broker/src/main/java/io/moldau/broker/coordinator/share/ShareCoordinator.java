@@ -9,6 +9,7 @@ import io.moldau.broker.coordinator.runtime.Gather;
 import io.moldau.broker.coordinator.share.ShareStateApi.Row;
 import io.moldau.common.ApiError;
 import io.moldau.common.Errors;
+import io.moldau.common.TopicPartition;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.wire.protocol.Message;
@@ -111,8 +112,14 @@ public final class ShareCoordinator implements AutoCloseable {
                         (topicId, index) -> image.get().liveOrTrashed(topicId, index) != null,
                         offset -> pruner.deleteBefore(partition, offset),
                         done -> fsync.fsync(partition, done),
+                        () -> uncleanEpoch(image.get(), partition),
                         memory),
                 services);
+    }
+
+    private static int uncleanEpoch(MetadataImage image, int partition) {
+        var registration = image.topics().partition(new TopicPartition(ShareStateTopic.NAME, partition));
+        return registration == null ? 0 : registration.uncleanEpoch();
     }
 
     private int statePartition(SharePartitionKey key) {

@@ -106,6 +106,21 @@ record ShareState(
                 said.queue().isEmpty() ? queue : said.queue());
     }
 
+    ShareState startingAt(long start) {
+        return new ShareState(
+                snapshotEpoch,
+                stateEpoch,
+                leaderEpoch,
+                highestLeaderEpoch,
+                start,
+                0,
+                batches,
+                createdMs,
+                writtenMs,
+                updates,
+                queue);
+    }
+
     /// Without what it has of the offsets from `end` on.
     ShareState truncatedTo(long end) {
         return new ShareState(

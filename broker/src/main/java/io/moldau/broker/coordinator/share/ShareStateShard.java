@@ -37,6 +37,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -66,22 +67,26 @@ final class ShareStateShard implements CoordinatorShard {
     private final TimelineMap<SharePartitionKey, ShareState> states;
     private final ShardMemory memory;
     private final NeededOffsets needed = new NeededOffsets();
+    private final LostStarts lostStarts;
 
     /// Whether anything was written since the last cold snapshots but these.
     private boolean grown;
 
     /// @param prune is told below which offset the log is not needed
     ShareStateShard(ShareCoordinatorConfig config, Partitions partitions, LongConsumer prune) {
-        this(config, partitions, prune, Runnable::run, CoordinatorMemory.unlimited());
+        this(config, partitions, prune, Runnable::run, () -> 0, CoordinatorMemory.unlimited());
     }
 
     /// @param fsync has the log fsynced, and then runs its argument on any thread
+    /// @param uncleanEpoch of the shard's partition
     ShareStateShard(
             ShareCoordinatorConfig config,
             Partitions partitions,
             LongConsumer prune,
             Consumer<Runnable> fsync,
+            IntSupplier uncleanEpoch,
             CoordinatorMemory nodeMemory) {
+        this.lostStarts = new LostStarts(uncleanEpoch);
         this.fsync = fsync;
         this.memory = new ShardMemory(nodeMemory);
         this.states = new TimelineMap<>(
@@ -453,6 +458,11 @@ final class ShareStateShard implements CoordinatorShard {
     }
 
     @Override
+    public void onLoading(int leaderEpoch) {
+        lostStarts.loading(leaderEpoch);
+    }
+
+    @Override
     public void replay(long producerId, short producerEpoch, CoordinatorRecord record) {
         switch (record.key()) {
             case ShareSnapshotKey snapshot -> {
@@ -461,9 +471,12 @@ final class ShareStateShard implements CoordinatorShard {
                 needed.written(timeline.sequence(), key, value == null);
                 if (value == null) {
                     states.remove(key);
+                    lostStarts.deleted(key);
                     grown = true;
                 } else {
-                    states.put(key, ShareRecords.state(value, states.get(key)));
+                    states.put(
+                            key,
+                            lostStarts.replayed(key, ShareRecords.state(value, states.get(key)), value.startOffset()));
                     grown |= value.createTimestamp() == value.writeTimestamp();
                 }
             }
@@ -475,7 +488,7 @@ final class ShareStateShard implements CoordinatorShard {
                     if (before == null) {
                         needed.written(timeline.sequence(), key, false);
                     }
-                    states.put(key, ShareRecords.state(value, before));
+                    states.put(key, lostStarts.replayed(key, ShareRecords.state(value, before), value.startOffset()));
                 }
                 grown = true;
             }
@@ -495,6 +508,7 @@ final class ShareStateShard implements CoordinatorShard {
 
     @Override
     public CoordinatorResult onLoaded(long nowMs) {
+        lostStarts.loaded();
         return new CoordinatorResult.Builder()
                 .schedule(ShareTimer.COLD_SNAPSHOTS, config.coldSnapshotIntervalMs())
                 .schedule(ShareTimer.PRUNE, config.pruneIntervalMs())

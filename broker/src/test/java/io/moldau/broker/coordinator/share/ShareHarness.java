@@ -52,6 +52,7 @@ final class ShareHarness {
                         (topic, partition) -> topics.contains(topic) && partition < PARTITIONS,
                         offset -> needed = offset,
                         done -> fsync.accept(done),
+                        () -> 0,
                         CoordinatorMemory.unlimited()),
                 new ShareRecordDecoder(),
                 (shard, now) -> shard.forgetDeletedTopics());
