@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -92,6 +93,41 @@ class UnreadableReplicaTest {
             assertThat(produce(cluster, 1)).isOne();
             await(() -> cluster.hazards(2).count(Hazard.NO_COMPLETE_REPLICA) == 0);
             await(() -> cluster.hazards(2).count(Hazard.STRAY_LOGS) == 1);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLogThatLackedTheSpaceForItsCorruptLastBatchReturnsWhenThereIsSome(boolean sole) throws Exception {
+        try (TestCluster cluster = start(sole ? List.of(2) : List.of(2, 3))) {
+            produce(cluster, 1);
+            String topicId = log(cluster).topicId().toString();
+            cluster.stop(2);
+            Files.writeString(data.resolve("node-2/moldau-flushed-topics"), topicId);
+            Files.delete(data.resolve("node-2/.kafka_cleanshutdown"));
+            byte[] value = new byte[500_000];
+            Arrays.fill(value, (byte) 'v');
+            ByteBuffer corrupt =
+                    new BatchBuilder().baseOffset(1).append(0, null, value).build();
+            try (var file = FileChannel.open(segment(), StandardOpenOption.APPEND)) {
+                file.write(corrupt.putLong(1_000, -1));
+            }
+            disk.leave(1_000_000);
+            cluster.start();
+            if (sole) {
+                await(() -> cluster.hazards(2).all().stream()
+                        .anyMatch(it -> it.text().contains("no space to set aside")));
+            } else {
+                await(() -> state(cluster).directory(2).equals(PartitionRegistration.LOST));
+            }
+
+            disk.leave(1L << 40);
+
+            assertThat(produce(cluster, 1)).isOne();
+            await(() -> state(cluster).isr().size() == (sole ? 1 : 2));
+            assertThat(log(cluster).refusal()).isNull();
+            await(() -> log(cluster).logEndOffset() == 2);
+            await(() -> cluster.hazards(2).count(Hazard.NO_COMPLETE_REPLICA) == 0);
         }
     }
 

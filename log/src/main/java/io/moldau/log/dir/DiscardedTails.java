@@ -144,10 +144,7 @@ final class DiscardedTails {
             if (isSmall(bytes)) {
                 claim.add(bytes);
             } else if (!claim.tryAdd(bytes, space.bytesToNextMark())) {
-                CorruptLogException refusal = lacksSpace(tail, ". The broker retries. A restart");
-                refusal.initCause(new TailSpaceException(
-                        tail.segment().path(), () -> isSmall(bytes) || bytes <= space.bytesToNextMark()));
-                throw refusal;
+                throw lacksSpaceForNow(tail);
             }
             folder = moveToStray(id, tail, nowMs);
         }
@@ -186,10 +183,23 @@ final class DiscardedTails {
             storage.syncDirectory(folder);
         } catch (IOException e) {
             storage.deleteTree(unfinished);
-            // Not retried: under a quota that the free space does not show, each attempt would fill the disk.
-            throw DiskException.isFull(e) ? lacksSpace(tail, ", and restart the broker. The restart") : e;
+            if (!DiskException.isFull(e)) {
+                throw e;
+            }
+            // Under a quota that the free space does not show, each attempt at a large copy would fill the disk.
+            throw tail.bytesToCopy() <= SMALL_COPY_BYTES
+                    ? lacksSpaceForNow(tail)
+                    : lacksSpace(tail, ", and restart the broker. The restart");
         }
         return folder;
+    }
+
+    private CorruptLogException lacksSpaceForNow(DiscardedTail tail) throws IOException {
+        int bytes = tail.bytesToCopy();
+        CorruptLogException refusal = lacksSpace(tail, ". The broker retries. A restart");
+        refusal.initCause(new TailSpaceException(
+                tail.segment().path(), () -> isSmall(bytes) || bytes <= space.bytesToNextMark()));
+        return refusal;
     }
 
     private CorruptLogException lacksSpace(DiscardedTail tail, String nextStep) throws IOException {

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /// The cause of a log's refusal if the free disk space was too small for the copy of its [DiscardedTail]. Nothing was
-/// written, so the recovery can be repeated.
+/// truncated, so the recovery can be repeated.
 public final class TailSpaceException extends IOException {
 
     private static final long serialVersionUID = 1L;

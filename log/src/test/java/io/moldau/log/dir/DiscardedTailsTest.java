@@ -23,6 +23,7 @@ import io.moldau.testing.StagesFaults;
 import io.moldau.wire.record.BatchBuilder;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -355,19 +356,50 @@ class DiscardedTailsTest {
     }
 
     @Test
-    void aCopyThatFailedUnderAQuotaIsNotRetried() throws IOException {
-        storage.quota(600_000);
-        LogDirs dirs = openWithLargeTail(100_000_000);
+    void aLargeCopyThatFailedUnderAQuotaIsNotRetried() throws IOException {
+        storage.quota(1_800_000);
+        LogDirs dirs = openWithTail(1_200_000, 100_000_000);
 
         assertThat(dirs.logs().iterator().next().refusal()).contains("no space", "restart the broker");
         assertThat(retry(dirs)).isFalse();
     }
 
+    @Test
+    void theCopyOfACorruptLastBatchIsRetriedAlsoUnderAQuota() throws IOException {
+        flushed = true;
+        writeAndLosePower(1);
+        byte[] large = new byte[300_000];
+        Arrays.fill(large, (byte) 'v');
+        ByteBuffer batch = new BatchBuilder().append(0, null, large).build();
+        byte[] bytes = new byte[batch.remaining()];
+        batch.get(bytes);
+        storage.overwrite(FIRST, bytes);
+        fill(1000, 40, 7);
+        storage.capacity(100_000_000);
+        storage.quota(500_000);
+        LogDirs dirs = open();
+        PartitionLog log = Objects.requireNonNull(dirs.get(PARTITION.topicPartition()));
+        assertThat(retry(dirs)).isTrue();
+        assertThat(log.refusal()).contains("no space", "The broker retries");
+
+        storage.quota(1_000_000);
+        time.advanceMillis(5_000);
+        assertThat(retry(dirs)).isTrue();
+
+        assertThat(log.refusal()).isNull();
+        assertThat(strayBytes(dirs)).isEqualTo(bytes.length);
+        assertThat(dirs.incompleteLogs().contains(PARTITION)).isTrue();
+    }
+
     private LogDirs openWithLargeTail(long capacity) throws IOException {
+        return openWithTail(400_000, capacity);
+    }
+
+    private LogDirs openWithTail(int bytes, long capacity) throws IOException {
         flushed = true;
         writeAndLosePower(3);
         storage.flipBit(FIRST, 8L * 1000);
-        storage.overwrite(FIRST, Arrays.copyOf(storage.readAll(FIRST), 400_000));
+        storage.overwrite(FIRST, Arrays.copyOf(storage.readAll(FIRST), bytes));
         storage.capacity(capacity);
         return open();
     }
