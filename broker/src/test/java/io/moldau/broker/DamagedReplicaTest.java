@@ -2,11 +2,13 @@ package io.moldau.broker;
 
 import static io.moldau.broker.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.moldau.common.TopicPartition;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.log.PartitionLog;
 import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.testing.Await;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
 import java.io.IOException;
@@ -30,6 +32,7 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -131,6 +134,38 @@ class DamagedReplicaTest {
 
             await(() -> cluster.node(3).logDirs().get(partition) instanceof PartitionLog log
                     && log.logEndOffset() == 10_000);
+        }
+    }
+
+    @Test
+    void aBatchAtWhichARunningConsumerFailsIsRepaired() throws Exception {
+        try (TestCluster cluster =
+                        TestCluster.combined(data, 1).addBroker(DAMAGED).start();
+                Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
+                var producer = producer(cluster);
+                var consumer = new KafkaConsumer<>(
+                        Map.<String, Object>of(
+                                "bootstrap.servers", cluster.bootstrapServers(), "auto.offset.reset", "earliest"),
+                        new ByteArrayDeserializer(),
+                        new ByteArrayDeserializer())) {
+            admin.createTopics(List.of(new NewTopic("alone", Map.of(0, List.of(DAMAGED, 1)))))
+                    .all()
+                    .get();
+            // The scrub's first pass has found no topic, and this is more than the tail cache holds.
+            produce(producer, "alone", 10_000);
+            byte[] intact = Files.readAllBytes(records("alone-0"));
+            try (var file = new RandomAccessFile(records("alone-0").toFile(), "rw")) {
+                file.seek(intact.length / 2);
+                file.writeLong(-1);
+            }
+
+            consumer.assign(List.of(new org.apache.kafka.common.TopicPartition("alone", 0)));
+            await(() -> catchThrowable(() -> consumer.poll(Duration.ofMillis(100))) != null);
+
+            Await.until(
+                    "the repair",
+                    Duration.ofSeconds(45),
+                    () -> Arrays.equals(Files.readAllBytes(records("alone-0")), intact));
         }
     }
 

@@ -19,7 +19,8 @@ class Machine implements Time {
             "maintenance",
             "metadata-loader",
             "log-recovery",
-            "log-scrub");
+            "log-scrub",
+            "stalled-consumers");
 
     private final Scheduler scheduler;
     private final String name;

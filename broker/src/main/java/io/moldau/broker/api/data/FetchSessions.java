@@ -3,6 +3,7 @@ package io.moldau.broker.api.data;
 import io.moldau.common.memory.MemoryShare;
 import io.moldau.common.memory.MemoryUse;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
@@ -140,6 +141,13 @@ public final class FetchSessions {
         if (removed != null) {
             removed.close();
         }
+    }
+
+    /// Those that were last used after the first time, and not after the second.
+    synchronized List<FetchSession> lastUsedBetween(long afterNanos, long upToNanos) {
+        return sessions.values().stream()
+                .filter(it -> it.lastUsedNanos() - afterNanos > 0 && it.lastUsedNanos() - upToNanos <= 0)
+                .toList();
     }
 
     public synchronized int size() {

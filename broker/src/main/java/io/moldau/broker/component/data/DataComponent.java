@@ -4,6 +4,7 @@ import io.moldau.broker.api.data.DataApis;
 import io.moldau.broker.api.data.DeletionStore;
 import io.moldau.broker.api.data.FetchSessions;
 import io.moldau.broker.api.data.ReadReplicas;
+import io.moldau.broker.api.data.StalledConsumers;
 import io.moldau.broker.api.transaction.DescribeProducersHandler;
 import io.moldau.broker.component.Component;
 import io.moldau.broker.component.NodeContext;
@@ -25,9 +26,11 @@ import org.jspecify.annotations.Nullable;
 public final class DataComponent implements Component {
     private static final String RACK_AWARE = "RackAwareReplicaSelector";
 
+    private final NodeContext node;
     private final DataApis.Services services;
 
     public DataComponent(NodeContext node, PartitionRegistry partitions, TransactionVerification verification) {
+        this.node = node;
         NodeConfig config = node.config();
         Platform platform = node.platform();
         this.services = new DataApis.Services(
@@ -58,6 +61,13 @@ public final class DataComponent implements Component {
     /// What handlers on records work with.
     public DataApis.Services services() {
         return services;
+    }
+
+    @Override
+    public void start() {
+        var check = new StalledConsumers(services.sessions(), services.partitions(), node.time());
+        node.closings()
+                .add("stalled consumers", node.tasks().start("stalled-consumers", "check of stalled consumers", check));
     }
 
     @Override
