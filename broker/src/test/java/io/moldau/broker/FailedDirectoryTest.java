@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
@@ -148,6 +149,54 @@ class FailedDirectoryTest {
             await(() -> !faults.faults().isEmpty());
             assertThat(faults.faults()).hasSize(1);
             assertThat(faults.faults().getFirst().cause()).hasMessageContaining("All log directories have failed");
+        }
+    }
+
+    /// A directory that has turned read-only keeps the evidence of a complete log, so only the controller can know.
+    @Test
+    void aBrokerReportsItsOnlyDirectoryBeforeItExits() throws Exception {
+        int port = TestCluster.freePorts(1).getFirst();
+        String voters = "1@127.0.0.1:" + port;
+        var storage = new BreakableStorage();
+        var atExit = new CompletableFuture<PartitionRegistration>();
+        try (Node controller = start(
+                        services(new NioLogStorage(), faults),
+                        "node.id",
+                        "1",
+                        "listeners",
+                        "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:" + port,
+                        "controller.quorum.voters",
+                        voters,
+                        "log.dirs",
+                        data.resolve("one").toString());
+                Node broker = start(
+                        services(storage, (_, _) -> atExit.complete(partition(controller, 0))),
+                        "node.id",
+                        "2",
+                        "process.roles",
+                        "broker",
+                        "listeners",
+                        "PLAINTEXT://127.0.0.1:0",
+                        "controller.quorum.voters",
+                        voters,
+                        "log.dirs",
+                        data.resolve("two").toString());
+                Admin admin = Admin.create(Map.of("bootstrap.servers", address(controller)));
+                var producer = new KafkaProducer<>(
+                        Map.of("bootstrap.servers", address(broker), "acks", "1"),
+                        new StringSerializer(),
+                        new StringSerializer())) {
+            admin.createTopics(List.of(
+                            new NewTopic("t", Map.of(0, List.of(1, 2))).configs(Map.of("min.insync.replicas", "2"))))
+                    .all()
+                    .get();
+            await(() -> broker.logDirs().get(new TopicPartition("t", 0)) != null);
+
+            storage.breakDown(data.resolve("two"));
+            producer.send(new ProducerRecord<>("t", "value")).get();
+
+            assertThat(atExit.get().isr()).containsExactly(1);
+            assertThat(atExit.get().elr()).isEmpty();
         }
     }
 

@@ -6,6 +6,7 @@ import io.moldau.common.time.Timer;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /// Reports a failed log directory to the controller once the other directories have recorded the failure. The
@@ -14,6 +15,11 @@ final class FailureReports {
 
     /// Leaders must move even if another disk hangs.
     static final long MAX_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /// Longer than [#MAX_DELAY_NANOS] and a heartbeat that is already under way.
+    static final long MAX_EXIT_DELAY_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final Runnable recordFailures;
     private final Consumer<Uuid> report;
@@ -41,6 +47,21 @@ final class FailureReports {
         } catch (RejectedExecutionException _) {
             // The node is stopping.
             report.accept(directory);
+        }
+    }
+
+    /// Delays the end of a node until the controller has stored the reports, or for a short time. A directory that has
+    /// turned read-only cannot record its own failure, and would pass for complete at the next start.
+    void whenStored(BooleanSupplier isStored, Runnable exit) {
+        whenStored(isStored, exit, time.nanoseconds() + MAX_EXIT_DELAY_NANOS);
+    }
+
+    private void whenStored(BooleanSupplier isStored, Runnable exit, long deadlineNanos) {
+        long now = time.nanoseconds();
+        if (isStored.getAsBoolean() || now - deadlineNanos >= 0) {
+            exit.run();
+        } else {
+            timer.schedule(now + POLL_NANOS, () -> whenStored(isStored, exit, deadlineNanos));
         }
     }
 }

@@ -21,6 +21,7 @@ import io.moldau.log.dir.LogDirState;
 import io.moldau.log.dir.LogDirs;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.WatchedStorage;
+import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.message.RegisterBrokerRequest;
 import io.moldau.metadata.record.FeatureRange;
 import io.moldau.metadata.record.MetadataRecords;
@@ -222,9 +223,16 @@ public final class StorageComponent implements Component {
         }
         if (!stopping.getAsBoolean()
                 && logDirs.directories().stream().noneMatch(LogDirState.Online.class::isInstance)) {
-            node.faults()
-                    .handle("log directories", new IOException("All log directories have failed, " + path + " last."));
+            var failure = new IOException("All log directories have failed, " + path + " last.");
+            failureReports.whenStored(
+                    () -> !isRegisteredWithDirectories(), () -> node.faults().handle("log directories", failure));
         }
+    }
+
+    private boolean isRegisteredWithDirectories() {
+        return node.image().cluster().broker(config.nodeId()) instanceof BrokerRegistration broker
+                && broker.epoch() == registrar.brokerEpoch()
+                && !broker.logDirs().isEmpty();
     }
 
     private synchronized void directoriesFull(Set<Path> now) {

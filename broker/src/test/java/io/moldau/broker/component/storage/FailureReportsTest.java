@@ -29,6 +29,17 @@ class FailureReportsTest {
     }
 
     @Test
+    void aNodeThatReachesNoControllerExitsAnyway() {
+        reports.whenStored(() -> false, () -> events.add("exit"));
+        assertThat(events).isEmpty();
+
+        time.advanceMillis(FailureReports.MAX_EXIT_DELAY_NANOS / 1_000_000);
+        timer.advanceTo(time.nanoseconds());
+
+        assertThat(events).containsExactly("exit");
+    }
+
+    @Test
     void aHungDiskDelaysTheReportOnlyBriefly() {
         reports.add(new Uuid(7, 1));
 
