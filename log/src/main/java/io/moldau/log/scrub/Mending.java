@@ -175,18 +175,22 @@ public final class Mending {
         } catch (DiskException e) {
             e.throwUnlessReadError();
             readError = e;
-            return switch (new AbortReplay(to, copiedUpTo, pace).run(view, from)) {
-                case SAME_INDEX -> Outcome.MENDED;
-                case STOPPED -> Outcome.LATER;
-                case FAILED -> Outcome.INDEX_UNREADABLE;
-            };
+            return replayAborted(view, from, to, copiedUpTo);
         } catch (CorruptLogException e) {
-            return switch (new AbortReplay(to, copiedUpTo, pace).run(view, from)) {
-                case SAME_INDEX -> Outcome.MENDED;
-                case STOPPED -> Outcome.LATER;
-                case FAILED -> throw e;
-            };
+            Outcome outcome = replayAborted(view, from, to, copiedUpTo);
+            if (outcome == Outcome.INDEX_UNREADABLE) {
+                throw e;
+            }
+            return outcome;
         }
+    }
+
+    private Outcome replayAborted(SegmentSet view, LogSegment from, LogSegment to, long copiedUpTo) throws IOException {
+        return switch (new AbortReplay(to, copiedUpTo, pace).run(view, from)) {
+            case SAME_INDEX -> Outcome.MENDED;
+            case STOPPED -> Outcome.LATER;
+            case FAILED -> log.mayHaveGaps() ? new CompactedAborts(to, pace).run(view, from) : Outcome.INDEX_UNREADABLE;
+        };
     }
 
     private Outcome write(SegmentSet view, LogSegment segment, LogSegment mended, long endOffset) throws IOException {

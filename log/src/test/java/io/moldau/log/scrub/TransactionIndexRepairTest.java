@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.log.AbortedTransaction;
+import io.moldau.log.LogConfig;
 import io.moldau.log.LogFixture;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.append.AppendOrigin;
+import io.moldau.log.clean.CleanerConfig;
 import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.dir.LogDirState;
 import io.moldau.log.segment.SegmentFiles;
@@ -16,6 +18,7 @@ import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.log.storage.StorageException;
 import io.moldau.testing.MockTime;
 import io.moldau.testing.StagesFaults;
+import io.moldau.wire.record.BatchBuilder;
 import io.moldau.wire.record.ControlRecord;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,6 +27,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A transaction index is derived from the records, so its loss affects one log, and only until the repair.
 @StagesFaults
@@ -103,6 +107,83 @@ class TransactionIndexRepairTest {
         assertThat(log.damages()).singleElement().matches(Damage::ofTransactionIndex);
         storage.killProcess();
         assertThat(aborted(fixture.reopen())).hasSize(ABORTS + 1);
+    }
+
+    /// Compaction removes the first batch of the second transaction, which the index still names.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theIndexOfACompactedLogIsRebuiltFromTheRecordsThatAreLeft(boolean unreadable) throws IOException {
+        fixture.config(LogConfig.DEFAULTS.toBuilder()
+                .compact(true)
+                .delete(false)
+                .minCleanableDirtyRatio(0.01)
+                .build());
+        PartitionLog log = fixture.log();
+        appendKeyed(1, 0);
+        appendKeyed(2, 0);
+        log.roll();
+        appendKeyed(2, 1);
+        end(1, false);
+        appendKeyed(3, 0);
+        end(2, false);
+        end(3, true);
+        log.roll();
+        log.setHighWatermark(log.logEndOffset());
+        assertThat(fixture.dirs()
+                        .cleaner()
+                        .cleanNext(new CleanerConfig(1 << 20, 0.9, 32 << 10), CleaningPace.UNBOUNDED))
+                .isTrue();
+        Path index = storage.list(DamagedLog.PARTITION).stream()
+                .filter(name -> name.endsWith(SegmentFiles.TRANSACTION_INDEX))
+                .map(DamagedLog.PARTITION::resolve)
+                .findFirst()
+                .orElseThrow();
+        if (unreadable) {
+            storage.failReadsAt(index, 0);
+        } else {
+            storage.flipBit(index, 8L * 9);
+        }
+        assertIsRetriable(() -> aborted(log));
+
+        repair();
+
+        assertThat(log.damages()).isEmpty();
+        var expected = List.of(new AbortedTransaction(1, 0), new AbortedTransaction(2, 2));
+        assertThat(aborted(log)).isEqualTo(expected);
+        storage.killProcess();
+        assertThat(aborted(fixture.reopen())).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void thatRebuildNeedsEveryEarlierBatch(boolean oneIsCorrupt) throws IOException {
+        write(true);
+        // Any log may have gaps after this.
+        storage.cutPower(SimulatedStorage.Unforced.LOST);
+        PartitionLog log = fixture.reopen();
+        List<AbortedTransaction> expected = aborted(log);
+        storage.delete(file(SegmentFiles.PRODUCER_SNAPSHOT));
+        storage.failReadsAt(INDEX, 0);
+        if (oneIsCorrupt) {
+            storage.flipBit(SegmentFiles.path(DamagedLog.PARTITION, 0, SegmentFiles.LOG), 8L * 65);
+        }
+        assertIsRetriable(() -> aborted(log));
+
+        repair();
+
+        if (oneIsCorrupt) {
+            assertIsRetriable(() -> aborted(log));
+        } else {
+            assertThat(aborted(log)).isEqualTo(expected);
+        }
+    }
+
+    private void appendKeyed(long producerId, int sequence) {
+        fixture.append(new BatchBuilder()
+                .producer(producerId, (short) 0, sequence)
+                .transactional(true)
+                .append(time.milliseconds(), new byte[] {(byte) producerId}, new byte[1])
+                .build());
     }
 
     @Test
