@@ -196,6 +196,12 @@ final class LogHome {
         return unlessFull(e);
     }
 
+    /// Each further attempt would fail too, so the log is copied again.
+    RuntimeException truncationFindsCorruption(CorruptLogException e) {
+        log.setOutdated(true);
+        return failed(e);
+    }
+
     /// As [#readFailed], but the log is copied again. A repair would mix the leader's records with divergent ones.
     RuntimeException truncationCannotRead(IOException e) {
         if (e instanceof DiskException disk && isBadSector(disk)) {

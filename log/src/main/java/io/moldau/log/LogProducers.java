@@ -195,9 +195,23 @@ final class LogProducers {
 
     /// Learns the producers from the files anew, for a log that was cut.
     void reload(List<LogSegment> segments, LogView starts, long logEndOffset, long highWatermark) throws IOException {
+        prepareReload(segments, starts, segments.getLast().sizeInBytes(), logEndOffset)
+                .finish(highWatermark);
+    }
+
+    @FunctionalInterface
+    interface Reload {
+        void finish(long highWatermark) throws IOException;
+    }
+
+    /// Reads the batches for [#reload] before the log is truncated, while a read error still changes nothing.
+    ///
+    /// @param endInLast up to which byte the last segment stays
+    Reload prepareReload(List<LogSegment> segments, LogView starts, int endInLast, long logEndOffset)
+            throws IOException {
         var offsets = snapshotOffsets();
         countBytes(0); // the new states take the place of these
-        states = new ProducerRecovery(
+        var replayed = new ProducerRecovery(
                         environment.storage(),
                         home.directory(),
                         home.topicId(),
@@ -206,15 +220,19 @@ final class LogProducers {
                         offsets,
                         environment.producerMemory())
                 .findingBatchesWith(SegmentCheck::find)
-                .restore(
+                .readUpTo(
                         starts.localLogStartOffset(),
+                        endInLast,
                         logEndOffset,
                         environment.time().milliseconds(),
                         environment.producerIdExpirationMs().getAsInt());
-        newestSnapshot = offsets.isEmpty() ? -1 : offsets.last();
-        noteMissed();
-        states.onHighWatermark(highWatermark);
-        noteTransactions(starts.logStartOffset());
+        return highWatermark -> {
+            states = replayed.finish();
+            newestSnapshot = offsets.isEmpty() ? -1 : offsets.last();
+            noteMissed();
+            states.onHighWatermark(highWatermark);
+            noteTransactions(starts.logStartOffset());
+        };
     }
 
     private TreeSet<Long> snapshotOffsets() throws IOException {

@@ -145,22 +145,33 @@ final class LogTruncation {
         while (kept.size() > 1 && kept.getLast().baseOffset() >= end) {
             dropped.add(kept.removeLast());
         }
-        int position = find(kept.getLast(), end, state.endOf(kept.size() - 1)).position();
+        int position;
+        LogProducers.Reload reload;
+        // The reads come first, because a read error halfway would take the log directory offline.
         try {
+            kept.getLast().checkIndexesAreReadable();
+            position = find(kept.getLast(), end, state.endOf(kept.size() - 1)).position();
+            reload = producers.prepareReload(kept, state.view(), position, end);
             kept.getLast().prepareTruncation(position, end);
         } catch (DiskException e) {
             e.throwUnlessReadError();
+            // The old states stay in use.
+            producers.noteCount();
             throw home.truncationCannotRead(e);
+        } catch (CorruptLogException e) {
+            producers.noteCount();
+            throw home.truncationFindsCorruption(e);
         }
         try {
-            truncateFiles(kept, dropped, position, end);
+            truncateFiles(kept, dropped, position, end, reload);
         } catch (CorruptLogException e) {
             // The log's state no longer describes its files, so it must not stay in use.
             throw home.failedAt(home.place(), e);
         }
     }
 
-    private void truncateFiles(List<LogSegment> kept, List<LogSegment> dropped, int position, long end)
+    private void truncateFiles(
+            List<LogSegment> kept, List<LogSegment> dropped, int position, long end, LogProducers.Reload reload)
             throws IOException {
         var view = content.state().view();
         // From the end, so that a crash leaves a prefix. In an adopted log, a hole would pass for a compaction gap.
@@ -175,7 +186,7 @@ final class LogTruncation {
         flush.cut(end);
         epochs.truncated(end);
         content.resetHighWatermark(Math.min(content.highWatermark(), end));
-        producers.reload(kept, view, end, content.highWatermark());
+        reload.finish(content.highWatermark());
         guard.gone(dropped);
         guard.cut(end);
         content.publish(

@@ -81,14 +81,23 @@ public final class ProducerRecovery {
         return this;
     }
 
-    /// For a log that is sound to its end, and whose transaction indexes are right.
-    public ProducerStates restore(long logStartOffset, long endOffset, long nowMs, long expirationMs)
+    /// States whose batches have been read.
+    @FunctionalInterface
+    public interface Replayed {
+        /// Once the log ends with those batches. Deletes the snapshots that are of no use for it.
+        ProducerStates finish() throws IOException;
+    }
+
+    /// For a log that is intact up to there, and whose transaction indexes are right. Changes no file.
+    ///
+    /// @param endInLast up to which byte the last segment counts
+    public Replayed readUpTo(long logStartOffset, int endInLast, long endOffset, long nowMs, long expirationMs)
             throws IOException {
         var replay = begin(logStartOffset, endOffset, nowMs, expirationMs);
         if (!segments.isEmpty()) {
-            replay.read(segments, segments.getLast().sizeInBytes(), endOffset);
+            replay.read(segments, endInLast, endOffset);
         }
-        return replay.finish(endOffset);
+        return () -> replay.finish(endOffset);
     }
 
     /// The snapshot at the end of a closed segment. Changes no file.

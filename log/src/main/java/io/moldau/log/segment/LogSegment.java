@@ -407,6 +407,13 @@ public final class LogSegment {
         indexer.recoverMaxTimestamp(size);
     }
 
+    /// Throws if the offset or time index has a read error, which a truncation would meet halfway.
+    public void checkIndexesAreReadable() throws IOException {
+        indexer.ensureIndexes();
+        indexes.offsets.checkReadable();
+        indexes.times.checkReadable();
+    }
+
     /// The first part of [#truncateAt]. If it finds an index corrupt, the segment is unchanged.
     public void prepareTruncation(int position, long endOffset) throws IOException {
         indexer.ensureIndexes();

@@ -149,6 +149,17 @@ final class SparseIndex {
         return n <= 0 ? null : DerivedFiles.read(storage, () -> floorEntry(Entries.inFile(n), n, key));
     }
 
+    /// Throws if an entry on disk has a read error.
+    void checkReadable() throws IOException {
+        var current = entries;
+        int step = READ_BLOCK / entryBytes;
+        try (var search = new Search(current)) {
+            for (int first = 0; first < current.onDisk; first += step) {
+                search.read(first, Math.min(step, current.onDisk - first));
+            }
+        }
+    }
+
     /// Forgets every entry; the file is emptied by the next [#write].
     void reset() {
         entries = Entries.NONE;

@@ -485,6 +485,41 @@ class BadSectorTest {
         assertThat(log.damages()).isEmpty();
     }
 
+    /// Producers are replayed from the records that stay, and both indexes are searched.
+    @Seeds(count = 300)
+    void oneInAnyFileLeavesTheDirectoryOnlineAtATruncation(long seed) throws IOException {
+        var random = new Random(seed);
+        var damaged = DamagedLog.contiguous(random);
+        PartitionLog log = random.nextBoolean() ? damaged.restart() : damaged.log();
+        log.open();
+        long end = log.logEndOffset();
+        long offset = random.nextLong(end);
+        String segment = SegmentFiles.name(
+                damaged.storage.list(DamagedLog.PARTITION).stream()
+                        .mapToLong(name -> SegmentFiles.offsetOf(name, SegmentFiles.LOG))
+                        .filter(base -> base <= offset)
+                        .max()
+                        .orElseThrow(),
+                "");
+        var files = damaged.storage.files(DamagedLog.PARTITION).entrySet().stream()
+                .filter(file -> file.getKey().startsWith(segment) && file.getValue().length > 0)
+                .toList();
+        var file = files.get(random.nextInt(files.size()));
+        damaged.storage.failReadsAt(
+                DamagedLog.PARTITION.resolve(file.getKey()), random.nextInt(file.getValue().length));
+
+        Throwable failure = catchThrowable(() -> log.truncateTo(offset));
+
+        assertIsOnline(damaged.fixture);
+        if (failure == null) {
+            assertThat(log.logEndOffset()).isLessThanOrEqualTo(offset);
+        } else {
+            assertIsRetriable(failure);
+            assertThat(log.logEndOffset()).isEqualTo(end);
+            assertThat(log.isOutdated()).isTrue();
+        }
+    }
+
     @Test
     void oneInTheTruncatedRecordsDoesNotFailTheTruncation() throws IOException {
         var log = restartedLog(true);
