@@ -221,6 +221,37 @@ public record BackupStore(ObjectStore objects) {
         }
     }
 
+    public interface RunFilter {
+        /// @param last the newest piece that the run has added to the chain
+        boolean accepts(String run, SavedRange last) throws StoreException;
+    }
+
+    /// The chain as the newest accepted run left it; null if there is no such run with records from its start on.
+    public @Nullable SavedChain upToLastRun(String prefix, SavedChain chain, RunFilter filter) throws StoreException {
+        SavedPage page = chain.getNewest();
+        String later = "";
+        while (true) {
+            for (int i = page.getPiecesCount() - 1; i >= 0; i--) {
+                SavedRange piece = page.getPieces(i);
+                String run = piece.getName().substring(piece.getName().lastIndexOf('-') + 1);
+                if (piece.getEndOffset() > chain.getStartOffset() && !run.equals(later) && filter.accepts(run, piece)) {
+                    return chain.toBuilder()
+                            .setEndOffset(piece.getEndOffset())
+                            .setCompleteMs(0)
+                            .setNewest(page.toBuilder()
+                                    .clearPieces()
+                                    .addAllPieces(page.getPiecesList().subList(0, i + 1)))
+                            .build();
+                }
+                later = run;
+            }
+            if (!page.hasOlder() || page.getOlder().getEndOffset() <= chain.getStartOffset()) {
+                return null;
+            }
+            page = parse(PAGE, prefix + page.getOlder().getName(), SavedPage.parser());
+        }
+    }
+
     public List<PieceIndex.Chunk> chunks(String prefix, SavedRange piece) throws StoreException {
         PieceIndex index = Pieces.index(objects, prefix + piece.getName());
         if (index.baseOffset() != piece.getBaseOffset()

@@ -71,10 +71,7 @@ public final class BackupRun {
     private List<Target> targets = List.of();
     private BackupRecord.@Nullable Result result;
     private LogStarts starts = new LogStarts(SavedCut.getDefaultInstance());
-    private StaleChains staleChains = new StaleChains(SavedCut.getDefaultInstance(), 0);
-
-    /// The cut that [#staleChains] draws on.
-    private @Nullable CutName lastIntact;
+    private @Nullable PreviousCut previous;
 
     /// Stays until a cut is stored, also from run to run: attempts that upload something may still all fail.
     private String problem;
@@ -192,58 +189,18 @@ public final class BackupRun {
                 .ifPresentOrElse(
                         text -> hazards.raise(Hazard.BACKUP_STALLED, SHARED_SOURCE, text),
                         () -> hazards.clear(Hazard.BACKUP_STALLED, SHARED_SOURCE));
-        CutName cut = newestCut == null || own.contains(newestCut) ? newestCut : newestOwn(BackupStore.CUTS);
-        CutName running = newestOwn(BackupStore.RUNNING);
-        SavedCut resumed = readResumable(running, cut);
-        boolean resumes = resumed != null;
-        String area = resumes ? BackupStore.RUNNING : BackupStore.CUTS;
-        CutName name = resumes ? running : cut;
-        SavedCut previous = readIntact(BackupStore.CUTS, cut);
-        starts = new LogStarts(previous == null ? SavedCut.getDefaultInstance() : previous);
-        findLastCopies(cut, previous);
-        SavedCut newest = resumes ? resumed : previous;
-        SavedCut base = newest != null && newest.getFull() == state.getFull() ? newest : null;
+        previous = new PreviousCut(store, own, source(), newestCut, faults.allowsStale());
+        starts = new LogStarts(previous.content());
+        faults.continueFrom(previous.lastCopies());
+        PreviousCut.Intact base = previous.base();
         if (base != null) {
-            chains.putAll(StaleChains.continuable(base, state.getFull()));
+            chains.putAll(StaleChains.continuable(base.content(), state.getFull()));
         }
         writeCheckpoint();
-        if (name != null && base != null && !store.read(area, name).equals(base)) {
+        if (base != null && !store.read(base.area(), base.name()).equals(base.content())) {
             throw Steps.passing("Another broker is writing a backup.");
         }
         begun = true;
-    }
-
-    private @Nullable SavedCut readResumable(@Nullable CutName running, @Nullable CutName cut) throws StoreException {
-        if (running == null || (cut != null && running.timeMs() <= cut.timeMs())) {
-            return null;
-        }
-        SavedCut saved = readIntact(BackupStore.RUNNING, running);
-        return saved != null && own.contains(running, saved) ? saved : null;
-    }
-
-    private @Nullable CutName newestOwn(String area) throws StoreException {
-        return context.store().names(area, source() + "/").stream()
-                .filter(own::contains)
-                .findFirst()
-                .orElse(null);
-    }
-
-    /// A corrupt cut must not cost a stale partition the copy that older ones have.
-    private void findLastCopies(@Nullable CutName newest, @Nullable SavedCut content) throws StoreException {
-        lastIntact = content == null ? null : newest;
-        SavedCut intact = content;
-        if (newest != null && content == null && faults.allowsStale()) {
-            for (CutName older : context.store().names(BackupStore.CUTS, source() + "/")) {
-                intact = older.timeMs() >= newest.timeMs() ? null : readIntact(BackupStore.CUTS, older);
-                if (intact != null) {
-                    lastIntact = older;
-                    break;
-                }
-            }
-        }
-        SavedCut last = intact == null ? SavedCut.getDefaultInstance() : intact;
-        staleChains = new StaleChains(last, state.getFull());
-        faults.continueFrom(last);
     }
 
     /// Before the first cut, so that a restore never offers this source without it. A bucket policy that does not allow
@@ -278,19 +235,6 @@ public final class BackupRun {
                             + Instant.ofEpochMilli(last.getCutMs()) + " in " + location
                             + ". Check that the store is mounted, and the same on all brokers. If it was emptied on"
                             + " purpose, run 'moldau backup create --full'.");
-        }
-    }
-
-    /// @return null if there is none, or it is corrupt
-    private @Nullable SavedCut readIntact(String area, @Nullable CutName name) throws StoreException {
-        try {
-            return name == null ? null : context.store().read(area, name);
-        } catch (StoreException e) {
-            if (e.kind() != StoreException.Kind.CORRUPT) {
-                throw e;
-            }
-            LOG.warn("The last backup cannot be continued; all records are copied again reason=\"{}\"", e.getMessage());
-            return null;
         }
     }
 
@@ -494,7 +438,7 @@ public final class BackupRun {
             saved.setMissedOffsets(saved.getMissedOffsets() + offsets)
                     .setLogBytes(saved.getLogBytes() + partition.offsets().getLogBytes());
         }
-        var unmarked = new CutName(source(), nameMs, checkpoint.run());
+        var unmarked = new CutName(source(), nameMs, OwnCuts.runOfCut(checkpoint, cut.image));
         CutName name = cutHasGap || saved.getStaleCount() > 0 ? unmarked.asIncomplete() : unmarked;
         requireCheckpoint();
         if (saved.getStaleCount() > 0) {
@@ -536,10 +480,10 @@ public final class BackupRun {
                 copiedBytes);
     }
 
-    private SavedChain addChain(SavedCut.Builder saved, Target partition) {
+    private SavedChain addChain(SavedCut.Builder saved, Target partition) throws StoreException {
         SavedChain chain = chains.get(partition.key());
         if (faults.stale(partition) instanceof SavedStalePartition stale) {
-            StaleChains.Choice choice = staleChains.choose(partition, stale, chain);
+            StaleChains.Choice choice = Objects.requireNonNull(previous).chooseStale(partition, stale, chain);
             chain = choice.chain();
             saved.addStale(choice.partition());
         }
@@ -559,7 +503,7 @@ public final class BackupRun {
     /// They may come from a cut that the checkpoint does not continue. See [BackupPruning] for the order.
     private void protectStaleChains(SavedCut saved) throws StoreException {
         context.store().write(BackupStore.RUNNING, checkpoint, saved);
-        if (lastIntact != null && !context.store().exists(BackupStore.CUTS, lastIntact)) {
+        if (Objects.requireNonNull(previous).isPruned()) {
             begun = false;
             throw Steps.passing("Another broker is writing a backup.");
         }

@@ -27,12 +27,27 @@ record OwnCuts(MetadataHistory history, BackupRecord state) {
     /// Whether the metadata has it as the last cut, or has a run that may have written it without reporting it.
     boolean contains(CutName name) {
         boolean interrupted = state.hasRun() || !state.getProblem().isEmpty();
-        return isLast(name) || (interrupted && wasActive(name.run(), name.timeMs()));
+        return isLast(name) || (interrupted && wrote(name));
     }
 
-    /// Present if the source's newest cut is another cluster's. The mark of an incomplete cut replaces the hash.
+    /// Whether it is provably of this history, however old.
+    boolean wrote(CutName name) {
+        return isLast(name) || wasActive(name.activation(), name.timeMs());
+    }
+
+    boolean hasActivationOf(String run) {
+        return history.activations().stream().anyMatch(activation -> run.startsWith(tag(activation.id())));
+    }
+
+    /// A long run can outlast the activation in its name, so its cut has the activation in which it was taken.
+    static String runOfCut(CutName checkpoint, MetadataImage image) {
+        String tag = tag(image.history().lastActivationId());
+        return tag + checkpoint.run().substring(tag.length());
+    }
+
+    /// Present if the source's newest cut is another cluster's.
     Optional<String> hazard(@Nullable CutName newest) {
-        if (newest == null || isLast(newest) || newest.isIncomplete() || wasActive(newest.run(), newest.timeMs())) {
+        if (newest == null || wrote(newest)) {
             return Optional.empty();
         }
         return Optional.of("The cut of " + Instant.ofEpochMilli(newest.timeMs()) + " has this cluster's source, but is"
@@ -52,20 +67,20 @@ record OwnCuts(MetadataHistory history, BackupRecord state) {
 
     /// Whether its last write belongs to this history, as its name shows only for the start of its run.
     boolean contains(CutName name, SavedCut checkpoint) {
-        String run = checkpoint.getRecordsList().stream()
+        String hash = checkpoint.getRecordsList().stream()
                 .flatMap(record -> record.getNoOp().getActivationsList().stream())
                 .map(activation -> tag(MetadataRecords.uuid(activation.getId())))
                 .findFirst()
-                .orElse(name.run());
-        return wasActive(run, checkpoint.getTimeMs());
+                .orElse(name.activation());
+        return wasActive(hash, checkpoint.getTimeMs());
     }
 
-    /// Whether the run has an activation of this history that still lasted at that time. After a rollback, or in a
+    /// Whether the hash is of an activation of this history that still lasted at that time. After a rollback, or in a
     /// copy, the original has continued the last activation of the snapshot.
-    private boolean wasActive(String run, long timeMs) {
+    private boolean wasActive(String hash, long timeMs) {
         long endMs = Long.MAX_VALUE;
         for (MetadataHistory.Activation activation : history.activations().reversed()) {
-            if (run.startsWith(tag(activation.id()))) {
+            if (tag(activation.id()).startsWith(hash)) {
                 return timeMs <= endMs;
             }
             endMs = ActivationIds.previousTimestampMs(activation.id());

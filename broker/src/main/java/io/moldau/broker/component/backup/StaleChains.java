@@ -59,6 +59,15 @@ final class StaleChains {
                         .build());
     }
 
+    /// Replaces the choice if `shared` reaches further. That chain is from another history's cut, and is not continued.
+    static Choice further(Choice choice, Target target, SavedChain shared) {
+        return shared.getEndOffset() > choice.chain().getEndOffset()
+                ? new Choice(
+                        withoutDeleted(shared, target),
+                        choice.partition().toBuilder().setSuperseded(true).build())
+                : choice;
+    }
+
     private static SavedChain withoutDeleted(SavedChain chain, Target target) {
         long start = Math.min(target.offsets().getStartOffset(), chain.getEndOffset());
         return LogStarts.allowsGap(target) && start > chain.getStartOffset()

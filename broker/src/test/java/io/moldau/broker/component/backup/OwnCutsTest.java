@@ -41,6 +41,8 @@ class OwnCutsTest {
 
         assertThat(own.contains(name)).as(why).isEqualTo(isOwn);
         assertThat(own.hazard(name).isPresent()).as(why).isEqualTo(isReported);
+        assertThat(own.contains(name.asIncomplete())).as(why).isEqualTo(isOwn);
+        assertThat(own.hazard(name.asIncomplete()).isPresent()).as(why).isEqualTo(isReported);
     }
 
     @ParameterizedTest

@@ -171,6 +171,53 @@ class StaleBackupIT {
         assertThat(read(LOST, 4)).containsExactly("first", "second");
     }
 
+    @Test
+    void aStalePartitionGetsNoRecordsOfASnapshotCopyIfTheLastCutIsCorrupt() throws Exception {
+        backUpAndLetASnapshotCopyContinue();
+        start("original", 1);
+        moldau("backup create").endedWith(1);
+        Files.write(newestCut(), new byte[20]);
+
+        moldau("backup create").endedWith(1);
+
+        assertThat(offline("list")).contains("lost-0 ends at offset 2");
+    }
+
+    @Test
+    void aStalePartitionKeepsItsCopyIfTheLastCutIsPrunedAfterARollback() throws Exception {
+        backUpAndLetASnapshotCopyContinue();
+        assertThat(offline("prune --keep-days 0")).contains("kept 1 cut");
+        start("original", 1);
+
+        moldau("backup create").endedWith(1);
+
+        assertThat(offline("list")).contains("lost-0 ends at offset 2");
+        replaceCluster(1);
+        moldau("backup restore --at " + newestCutTime()).succeeded();
+        connect();
+        assertThat(read(LOST, 2)).containsExactly("first");
+    }
+
+    /// Leaves all nodes stopped.
+    private void backUpAndLetASnapshotCopyContinue() throws Exception {
+        write("first", LOST);
+        read(LOST, 2);
+        moldau("backup create").succeeded();
+        stop();
+        for (int id = 1; id <= 2; id++) {
+            Path original = folder.resolve("original-" + id);
+            for (Path file : LiveFiles.walk(original).toList()) {
+                Files.copy(file, folder.resolve("copy-" + id).resolve(original.relativize(file)));
+            }
+            start("copy", id);
+        }
+        connect();
+        write("of the copy", LOST);
+        read(LOST, 4);
+        moldau("backup create").succeeded();
+        stop();
+    }
+
     private void createTopic(TopicPartition partition, Integer... brokers) throws Exception {
         admin.createTopics(List.of(new NewTopic(partition.topic(), Map.of(0, List.of(brokers)))))
                 .all()
