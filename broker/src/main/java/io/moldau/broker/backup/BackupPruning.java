@@ -7,6 +7,7 @@ import io.moldau.log.store.StoreException.Kind;
 import io.moldau.metadata.message.SavedChain;
 import io.moldau.metadata.message.SavedCut;
 import io.moldau.metadata.message.SavedRange;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -46,13 +47,13 @@ public record BackupPruning(BackupStore store, String source, int maxObjects) {
         return prune(sinceMs, nowMs, null);
     }
 
-    /// For a prune that was not given its source, and so may be the job of a copy of the cluster. It also keeps the
-    /// [DivergedCuts], and passes each to `kept`.
-    public Result pruneKeepingDiverged(long sinceMs, long nowMs, Consumer<CutName> kept) throws StoreException {
-        return prune(sinceMs, nowMs, kept);
+    /// For a prune that was not given its source, and so may be the job of a copy of the cluster. It also keeps what
+    /// [CutHistories] requires and the [DivergedCuts], and passes a warning about them to `warnings`.
+    public Result pruneKeepingDiverged(long sinceMs, long nowMs, Consumer<String> warnings) throws StoreException {
+        return prune(sinceMs, nowMs, warnings);
     }
 
-    private Result prune(long sinceMs, long nowMs, @Nullable Consumer<CutName> diverged) throws StoreException {
+    private Result prune(long sinceMs, long nowMs, @Nullable Consumer<String> warnings) throws StoreException {
         ObjectStore objects = store.objects();
         List<CutName> cuts = cuts();
         ListedRange first = list("");
@@ -66,7 +67,7 @@ public record BackupPruning(BackupStore store, String source, int maxObjects) {
         for (ListedRange range = first; range != null; range = next(range)) {
             requireComplete(cuts.getFirst(), range);
         }
-        int old = deleteOldCuts(cuts, sinceMs, diverged);
+        int old = deleteOldCuts(cuts, sinceMs, nowMs, warnings);
         objects.forEach(own(BackupStore.RUNNING), checkpoint -> {
             if (nowMs - checkpoint.modifiedMs() > ABANDONED_MS) {
                 objects.delete(List.of(checkpoint.key()));
@@ -113,18 +114,36 @@ public record BackupPruning(BackupStore store, String source, int maxObjects) {
         return due.stream().skip(1).filter(cut -> !cut.equals(complete)).toList();
     }
 
-    private int deleteOldCuts(List<CutName> cuts, long sinceMs, @Nullable Consumer<CutName> diverged)
+    private int deleteOldCuts(List<CutName> cuts, long sinceMs, long nowMs, @Nullable Consumer<String> warnings)
             throws StoreException {
         var old = new ArrayList<>(expired(cuts, sinceMs));
-        if (diverged != null && !old.isEmpty()) {
-            List<CutName> kept = DivergedCuts.among(store, old, cuts);
-            kept.forEach(diverged);
-            old.removeAll(kept);
+        if (warnings != null) {
+            List<CutName> shared = new CutHistories(cuts).kept(old, sinceMs, nowMs);
+            if (!shared.isEmpty()) {
+                warnings.accept(sharedSourceWarning(shared.size()));
+            }
+            old.removeAll(new HashSet<>(shared));
+            List<CutName> diverged = old.isEmpty() ? List.of() : DivergedCuts.among(store, old, cuts);
+            diverged.forEach(cut -> warnings.accept(divergedWarning(cut)));
+            old.removeAll(diverged);
         }
         for (CutName cut : old.reversed()) {
             store.delete(BackupStore.CUTS, cut);
         }
         return old.size();
+    }
+
+    private String sharedSourceWarning(int kept) {
+        return "two clusters have written cuts of this source side by side, and either may be running this command."
+                + " Expired cuts that stay: " + kept + ". Give the copy of the cluster its own moldau.backup.url."
+                + " Once the newest cut is the original's, delete them by a prune with --source " + source + ".";
+    }
+
+    private String divergedWarning(CutName cut) {
+        return "the expired cut of " + Instant.ofEpochMilli(cut.timeMs()) + " stays, because a partition ends later in"
+                + " it than in the newest cut, or with other records. Either a copy of the cluster writes to this"
+                + " store, and needs its own moldau.backup.url, or the cluster has lost records. To delete the cut,"
+                + " prune with --source " + source + ".";
     }
 
     /// Leaves in `range` and `unfinished` only what nothing needs.

@@ -39,6 +39,12 @@ final class DivergedCuts {
         return found;
     }
 
+    /// Whether a partition ends earlier in `next`, or has another batch at the end of `older`.
+    static boolean diverge(BackupStore store, CutName older, CutName next) throws StoreException {
+        var behind = new HashMap<>(usableChains(store, older));
+        return contradicts(store, behind, usableChains(store, next)) || !behind.isEmpty();
+    }
+
     /// Compares with the next cut, because a later one has more pages to read and may start after those offsets.
     /// Only where that cut is behind, the newest one decides.
     private static boolean isContradicted(

@@ -17,6 +17,7 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -77,11 +78,18 @@ class BackupPruningTest {
         objects.put(BackupStore.CUTS + new CutName(SOURCE, 5, ENDED).path(), new byte[20]);
         cutEndingAt(new CutName(SOURCE, 6, ENDED), 3);
         CutName newest = cutEndingAt(new CutName(SOURCE, 7, ENDED), 3);
-        var kept = new ArrayList<CutName>();
+        var warnings = new ArrayList<String>();
 
-        new BackupPruning(store, SOURCE).pruneKeepingDiverged(9, 9, kept::add);
+        new BackupPruning(store, SOURCE).pruneKeepingDiverged(9, 9, warnings::add);
 
-        assertThat(kept).containsExactly(incomplete, complete);
+        assertThat(warnings)
+                .satisfiesExactly(
+                        it -> assertThat(it)
+                                .contains(Instant.ofEpochMilli(incomplete.timeMs())
+                                        .toString()),
+                        it -> assertThat(it)
+                                .contains(
+                                        Instant.ofEpochMilli(complete.timeMs()).toString()));
         assertThat(store.cuts()).containsExactly(newest, incomplete, complete);
         assertThat(objects.keys()).containsAll(Pieces.keys(PREFIX + "5-" + ENDED));
     }

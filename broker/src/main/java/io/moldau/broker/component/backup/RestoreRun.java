@@ -3,6 +3,7 @@ package io.moldau.broker.component.backup;
 import io.moldau.broker.backup.BackupStore;
 import io.moldau.broker.backup.CutGaps;
 import io.moldau.broker.backup.CutName;
+import io.moldau.broker.backup.RivalCuts;
 import io.moldau.broker.backup.SourceLineage;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
@@ -52,6 +53,7 @@ public record RestoreRun(BackupContext context, RestoreRecord state) {
         if (state.getPhase() == RestoreRecord.Phase.REQUESTED) {
             CutName name =
                     store.find(state.getWanted().getCluster(), state.getWanted().getAtMs());
+            requireOneHistory(name);
             SavedCut found = store.readForRestore(name, context.level());
             Set<String> unknown = new TreeSet<>(state.getWanted().getExcludedTopicsList());
             found.getTopicsList().forEach(topic -> unknown.remove(topic.getName()));
@@ -108,6 +110,21 @@ public record RestoreRun(BackupContext context, RestoreRecord state) {
     private static String warning(CutGaps gaps, SavedCut cut) {
         String incomplete = gaps.isEmpty() ? "" : gaps.describe() + " " + gaps.consequences();
         return (incomplete + " " + CutGaps.exclusions(cut)).strip();
+    }
+
+    /// The newest cut may be that of a drill, and the original's the one that is wanted.
+    private void requireOneHistory(CutName name) throws StoreException {
+        if (state.getWanted().getAtMs() == name.timeMs()) {
+            return;
+        }
+        var cuts = new ArrayList<>(List.of(name));
+        context.store().names(BackupStore.CUTS, name.source() + "/").stream()
+                .filter(other -> other.timeMs() <= name.timeMs() && !other.equals(name))
+                .forEach(cuts::add);
+        RivalCuts rivals = RivalCuts.among(context.store(), cuts);
+        if (!rivals.isEmpty()) {
+            throw new ApiException(Errors.POLICY_VIOLATION, rivals.describe());
+        }
     }
 
     /// A restore cannot be cancelled, so only the operator may choose between missing records and an older cut.

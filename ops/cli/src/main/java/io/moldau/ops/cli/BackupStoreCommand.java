@@ -6,6 +6,7 @@ import io.moldau.broker.backup.BackupVerification;
 import io.moldau.broker.backup.CutGaps;
 import io.moldau.broker.backup.CutName;
 import io.moldau.broker.backup.PruneOwnership;
+import io.moldau.broker.backup.RivalCuts;
 import io.moldau.broker.config.ConfiguredStores;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.store.RealStores;
@@ -27,8 +28,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -142,6 +145,7 @@ abstract class BackupStoreCommand implements Callable<Integer> {
                     "STATE");
             var values = new ArrayList<Map<String, Object>>();
             var notes = new ArrayList<String>();
+            Map<String, RivalCuts> diverged = divergedSources(store, all);
             for (CutName name : all.stream()
                     .sorted(Comparator.comparingLong(CutName::timeMs).reversed())
                     .limit(Math.max(0, limit))
@@ -150,6 +154,8 @@ abstract class BackupStoreCommand implements Callable<Integer> {
                 values.add(value);
                 value.put("timeMs", name.timeMs());
                 value.put("source", name.source());
+                value.put("activation", name.shortActivation());
+                value.put("sourceDiverged", diverged.containsKey(name.source()));
                 try {
                     SavedCut cut = store.read(name);
                     table.row(
@@ -161,7 +167,10 @@ abstract class BackupStoreCommand implements Callable<Integer> {
                             Words.bytes(cut.getLogBytes()),
                             Words.bytes(cut.getCopiedBytes()),
                             cut.getMissedOffsets(),
-                            name.isIncomplete() ? "incomplete" : "complete");
+                            (name.isIncomplete() ? "incomplete" : "complete")
+                                    + (diverged.containsKey(name.source())
+                                            ? ", activation " + name.shortActivation()
+                                            : ""));
                     value.put("topics", cut.getTopicsCount());
                     value.put("partitions", cut.getChainsCount());
                     value.put("logBytes", cut.getLogBytes());
@@ -187,8 +196,24 @@ abstract class BackupStoreCommand implements Callable<Integer> {
                     context.note(String.valueOf(e.getMessage()));
                 }
             }
+            diverged.values().forEach(rivals -> notes.add(rivals.describe()));
             notes.addFirst(values.size() + " of " + Words.count(all.size(), "cut") + ".");
             context.print(json, Map.of("cuts", values), table + "\n" + String.join("\n", notes));
+        }
+
+        private Map<String, RivalCuts> divergedSources(BackupStore store, List<CutName> all) {
+            Map<String, RivalCuts> diverged = new TreeMap<>();
+            all.stream().collect(Collectors.groupingBy(CutName::source)).forEach((id, cuts) -> {
+                try {
+                    RivalCuts rivals = RivalCuts.among(store, cuts);
+                    if (!rivals.isEmpty()) {
+                        diverged.put(id, rivals);
+                    }
+                } catch (StoreException e) {
+                    context.note("Cannot compare the cuts of source " + id + ": " + e.getMessage());
+                }
+            });
+            return diverged;
         }
 
         private static Map<String, Object> json(CutGaps.Stale stale) {
@@ -335,17 +360,8 @@ abstract class BackupStoreCommand implements Callable<Integer> {
             store.objects().forEach(BackupStore.RESTORING + chosen + "/", this::notePin);
             var pruning = new BackupPruning(store, chosen);
             return source.isEmpty()
-                    ? pruning.pruneKeepingDiverged(sinceMs, nowMs, this::noteDiverged)
+                    ? pruning.pruneKeepingDiverged(sinceMs, nowMs, warning -> context.note("warning: " + warning))
                     : pruning.prune(sinceMs, nowMs);
-        }
-
-        private void noteDiverged(CutName cut) {
-            context.note(
-                    "warning: the expired cut of " + Words.instant(cut.timeMs()) + " stays, because a partition ends"
-                            + " later in it than in the newest cut, or with other records."
-                            + " Either a copy of the cluster writes to this store, and needs"
-                            + " its own moldau.backup.url, or the cluster has lost records. To delete the cut, prune with"
-                            + " --source " + cut.source() + ".");
         }
 
         private void notePin(ObjectStore.Entry pin) {

@@ -3,6 +3,7 @@ package io.moldau.ops.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.NodeServices;
+import io.moldau.broker.backup.CutName;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.common.FaultHandler;
 import io.moldau.ops.AdministeredNode;
@@ -13,6 +14,8 @@ import io.moldau.testing.RunsIn;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -114,12 +117,81 @@ class DrillBackupIT {
         assertThat(production.doctor()).contains("backup_stalled", "a copy of this cluster");
         drill.node().close();
         drill = start("restored");
-        Ran.command("backup", "restore", "--source", production.source(), "-b", drill.servers())
-                .succeeded();
+        restore("--at", cutTimes().getFirst()).succeeded();
         assertThat(folder.resolve("restored").resolve(SEGMENT))
                 .hasSameBinaryContentAs(folder.resolve("production").resolve(SEGMENT));
         production.backup("create");
         assertThat(production.doctor()).doesNotContain("backup_stalled");
+    }
+
+    @Test
+    void aCopyBesideItsOriginalPrunesNothingAndARestoreMustChoose() throws Exception {
+        snapshotProduction();
+        drill = start("copy");
+        for (int i = 0; i < 2; i++) {
+            production.backup("create");
+            drill.send("of the copy");
+            drill.backup("create");
+        }
+        List<String> times = cutTimes();
+
+        assertThat(prune(0, "--config", drill.config().toString()).output())
+                .contains("Deleted 0 cuts", "side by side", "--source");
+        assertThat(Ran.command("backup", "list", "--url", url()).succeeded())
+                .contains("diverged histories", "complete, activation ");
+        drill.node().close();
+        drill = start("restored");
+        assertThat(restore().output()).contains("--at " + times.get(0), "--at " + times.get(1), "Nothing was changed");
+        assertThat(restore("--at", times.get(1)).succeeded()).contains("the cluster is open");
+    }
+
+    @Test
+    void aRestoreMustChooseIfTheOriginalStoppedBeforeItsCopysFirstCut() throws Exception {
+        snapshotProduction();
+        production.send("only in production");
+        production.backup("create");
+        drill = start("copy");
+        drill.backup("create");
+        drill.backup("create");
+        drill.node().close();
+        drill = start("restored");
+
+        assertThat(restore().output())
+                .contains("--at " + cutTimes().get(0), "--at " + cutTimes().get(2), "Nothing was changed");
+    }
+
+    @Test
+    void restartsAreOneHistory() throws Exception {
+        for (int i = 0; i < 3; i++) {
+            production.node().close();
+            production = start("production");
+            production.send("after a restart");
+            production.backup("create");
+        }
+        drill.node().close();
+        drill = start("restored");
+
+        restore().succeeded();
+        assertThat(prune(0, "--config", production.config().toString()).output())
+                .contains("Deleted 4 cuts")
+                .doesNotContain("warning");
+    }
+
+    private Ran restore(String... options) throws Exception {
+        return Ran.command(Stream.concat(
+                        Stream.of("backup", "restore", "--source", production.source(), "-b", drill.servers()),
+                        Stream.of(options))
+                .toArray(String[]::new));
+    }
+
+    /// Of production's source, newest first.
+    private List<String> cutTimes() throws Exception {
+        try (Stream<Path> cuts = Files.list(folder.resolve("store/cuts").resolve(production.source()))) {
+            return cuts.sorted()
+                    .map(cut -> Objects.requireNonNull(CutName.parse("source/" + cut.getFileName())))
+                    .map(cut -> Instant.ofEpochMilli(cut.timeMs()).toString())
+                    .toList();
+        }
     }
 
     private void snapshotProduction() throws Exception {

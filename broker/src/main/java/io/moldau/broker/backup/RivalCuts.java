@@ -1,0 +1,59 @@
+package io.moldau.broker.backup;
+
+import io.moldau.log.store.StoreException;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/// The cuts that compete with a source's newest one for a restore, because they end a history that it does not
+/// continue. Nothing in the store shows which is the original's, so only the operator can choose.
+///
+/// @param others newest first; empty if the source has one history
+public record RivalCuts(CutName newest, List<CutName> others) {
+    /// Each reads two cuts.
+    private static final int MAX_COMPARISONS = 8;
+
+    private static final int MAX_NAMED = 3;
+
+    /// Blocks.
+    ///
+    /// @param cuts of one source, newest first; not empty
+    public static RivalCuts among(BackupStore store, List<CutName> cuts) throws StoreException {
+        List<CutName> others = new CutHistories(cuts).otherEnds();
+        return new RivalCuts(cuts.getFirst(), others.isEmpty() ? beforeLastFork(store, cuts) : others);
+    }
+
+    /// If the original has stopped before its copy's first cut, the names look like a failover of the controller.
+    /// Only the records differ then, as they do after a rollback.
+    private static List<CutName> beforeLastFork(BackupStore store, List<CutName> cuts) throws StoreException {
+        int comparisons = 0;
+        for (int i = 1; i < cuts.size() && comparisons < MAX_COMPARISONS; i++) {
+            CutName older = cuts.get(i);
+            CutName next = cuts.get(i - 1);
+            if (cuts.getFirst().timeMs() - next.timeMs() > CutHistories.RECENT_MS) {
+                break;
+            }
+            if (!older.sharesActivation(next)) {
+                comparisons++;
+                if (DivergedCuts.diverge(store, older, next)) {
+                    return List.of(older);
+                }
+            }
+        }
+        return List.of();
+    }
+
+    public boolean isEmpty() {
+        return others.isEmpty();
+    }
+
+    public String describe() {
+        return "Source " + newest.source() + " has cuts of diverged histories, as from a cluster and a snapshot copy"
+                + " of it, or from before and after a rollback. Choose the cut to restore: " + option(newest) + " or "
+                + others.stream().limit(MAX_NAMED).map(RivalCuts::option).collect(Collectors.joining(" or ")) + ".";
+    }
+
+    private static String option(CutName cut) {
+        return "--at " + Instant.ofEpochMilli(cut.timeMs()) + " (activation " + cut.shortActivation() + ")";
+    }
+}

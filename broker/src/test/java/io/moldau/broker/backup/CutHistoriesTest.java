@@ -1,0 +1,78 @@
+package io.moldau.broker.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.log.store.SimulatedStore;
+import io.moldau.log.store.StoreException;
+import io.moldau.metadata.message.SavedCut;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// A cut a day, oldest first. A letter names its activation, a capital is an incomplete cut, and a dot is no cut. All
+/// cuts have the same records, so only the names are evidence.
+class CutHistoriesTest {
+    private static final String SOURCE = "source";
+    private static final long DAY_MS = TimeUnit.DAYS.toMillis(1);
+
+    private final BackupStore store =
+            new BackupStore(new SimulatedStore("file:/backups", new Random(1), () -> 0, _ -> {}));
+
+    @ParameterizedTest(name = "{4}")
+    @CsvSource(textBlock = """
+            aabbcddf,        0, .......f,        '', many failovers
+            aaaabbb,         2, ....bbb,         '', a rollback
+            aAaBbAb,         0, ......b,         '', incomplete cuts are no evidence
+            aabab,           0, aabab,           3,  a copy beside its original
+            aababbbbbbbbb,   0, ..ba........b,   3,  the original has stopped a week ago
+            aabaaaaaaaaaa,   0, .ab.........a,   2,  a drill has ended a week ago
+            ababAbbbbbbbb,   0, .ba.A.......b,   2,  the original's last cut is incomplete
+            aaabbab.......b, 10, ..a.bab.......b, 5, each has its cut for the start of the retention
+            abaccccccccc,    0, aba........c,    2 1, a failover may continue either
+            """)
+    void eachHistoryKeepsItsCuts(String before, int keepDays, String after, String rivals, String why)
+            throws Exception {
+        for (int day = 0; day < before.length(); day++) {
+            write(day, before.charAt(day));
+        }
+        long nowMs = (before.length() - 1) * DAY_MS;
+
+        for (int prunes = 0; prunes < 2; prunes++) {
+            var warnings = new ArrayList<String>();
+            new BackupPruning(store, SOURCE).pruneKeepingDiverged(nowMs - keepDays * DAY_MS, nowMs, warnings::add);
+
+            assertThat(remaining(before)).as(why).isEqualTo(after);
+            assertThat(warnings).hasSize(rivals.isEmpty() ? 0 : 1);
+            assertThat(String.join(
+                            " ", days(RivalCuts.among(store, store.cuts()).others())))
+                    .isEqualTo(rivals);
+        }
+
+        new BackupPruning(store, SOURCE).prune(nowMs, nowMs);
+        assertThat(store.cuts()).as("with --source").hasSize(1);
+    }
+
+    private void write(int day, char letter) throws StoreException {
+        if (letter != '.') {
+            String activation = String.valueOf(Character.toLowerCase(letter)).repeat(8);
+            var name = new CutName(SOURCE, day * DAY_MS, activation + "%08x".formatted(day));
+            store.write(
+                    BackupStore.CUTS,
+                    Character.isUpperCase(letter) ? name.asIncomplete() : name,
+                    SavedCut.getDefaultInstance());
+        }
+    }
+
+    private String remaining(String all) throws StoreException {
+        var left = new StringBuilder(".".repeat(all.length()));
+        days(store.cuts()).stream().map(Integer::valueOf).forEach(day -> left.setCharAt(day, all.charAt(day)));
+        return left.toString();
+    }
+
+    private static List<String> days(List<CutName> cuts) {
+        return cuts.stream().map(cut -> Long.toString(cut.timeMs() / DAY_MS)).toList();
+    }
+}
