@@ -117,7 +117,7 @@ class MovedTierTest {
 
     @Test
     void localSegmentsStayIfAllObjectsAreDeleted() throws Exception {
-        loseObjectsThatTheLeaderHasRead(".index", ".log", ".manifest");
+        loseObjectsThatCannotBeUploadedAgain(".index", ".log", ".manifest");
         expireLocalSegments();
 
         Await.until("a hazard", WAIT, () -> stall().isPresent());
@@ -143,6 +143,25 @@ class MovedTierTest {
 
         cluster.start();
 
+        assertAllRecordsAreRead();
+    }
+
+    @ParameterizedTest
+    @CsvSource({".log, none, true", ".index, none, true", ".log, .index, false"})
+    void lostPiecesAreUploadedAgainFromTheLocalSegments(String lost, String alsoLost, boolean expireFirst)
+            throws Exception {
+        loseObjectsThatTheLeaderHasRead(lost, alsoLost);
+        if (!expireFirst) {
+            Await.until("the pieces are back", WAIT, () -> objects(".index").size() == 2);
+        }
+        expireLocalSegments();
+
+        Await.until("the local segments are deleted", WAIT, () -> offset(OffsetSpec.earliestLocal()) >= 4);
+        Await.until("no hazard", WAIT, () -> stall().isEmpty());
+        assertAllRecordsAreRead();
+    }
+
+    private void assertAllRecordsAreRead() {
         try (var consumer = new KafkaConsumer<>(
                 Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers()),
                 new StringDeserializer(),
@@ -165,7 +184,7 @@ class MovedTierTest {
         "its index is deleted, .index, none"
     })
     void localSegmentsStayWhileTheFirstPieceIsIncomplete(String fault, String lost, String alsoLost) throws Exception {
-        loseObjectsThatTheLeaderHasRead(alsoLost);
+        loseObjectsThatCannotBeUploadedAgain(alsoLost);
         Path object = objects(lost).getFirst();
         Files.move(object, data.resolve("object"));
         expireLocalSegments();
@@ -183,7 +202,7 @@ class MovedTierTest {
 
     @Test
     void localSegmentsStayFromATruncatedPieceOn() throws Exception {
-        loseObjectsThatTheLeaderHasRead();
+        loseObjectsThatCannotBeUploadedAgain();
         Path second = objects(".log").get(1);
         Files.write(second, new byte[100]);
         expireLocalSegments();
@@ -205,10 +224,11 @@ class MovedTierTest {
 
     @Test
     void aMissingPieceIsAHazardAlthoughNoSegmentExpires() throws Exception {
-        loseObjectsThatTheLeaderHasRead(".log");
+        loseObjectsThatCannotBeUploadedAgain(".log");
 
         Await.until("a hazard", WAIT, () -> stall().orElse("").contains(".log"));
         copyToNewStore("");
+        setUploadQuota(Long.MAX_VALUE);
         Await.until("no hazard", WAIT, () -> stall().isEmpty());
     }
 
@@ -232,6 +252,39 @@ class MovedTierTest {
         Await.until("a hazard", WAIT, () -> stall().isPresent());
         copyToNewStore("");
         Await.until("the leader has read the manifest", WAIT, () -> stall().isEmpty());
+        delete(suffixes);
+    }
+
+    /// A third upload uses up the quota.
+    private void loseObjectsThatCannotBeUploadedAgain(String... suffixes) throws Exception {
+        loseObjectsThatTheLeaderHasRead();
+        setUploadQuota(1);
+        try (var producer = new KafkaProducer<>(
+                Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers()),
+                new StringSerializer(),
+                new StringSerializer())) {
+            producer.send(new ProducerRecord<>("orders", "x".repeat(800_000))).get();
+        }
+        Await.until("the third segment is uploaded", WAIT, () -> offset(OffsetSpec.latestTiered()) == 4);
+        delete(suffixes);
+    }
+
+    private void setUploadQuota(long bytesPerSecond) throws Exception {
+        String name = "remote.log.manager.copy.max.bytes.per.second";
+        var quota = new AlterConfigOp(new ConfigEntry(name, "" + bytesPerSecond), AlterConfigOp.OpType.SET);
+        var broker = new ConfigResource(ConfigResource.Type.BROKER, "1");
+        try (Admin admin = admin()) {
+            admin.incrementalAlterConfigs(Map.of(broker, List.of(quota))).all().get();
+            Await.until(
+                    "the broker has the quota",
+                    WAIT,
+                    () -> admin.describeConfigs(List.of(broker)).all().get().values().stream()
+                            .anyMatch(it ->
+                                    ("" + bytesPerSecond).equals(it.get(name).value())));
+        }
+    }
+
+    private void delete(String... suffixes) throws Exception {
         for (String suffix : suffixes) {
             for (Path object : objects(suffix)) {
                 Files.deleteIfExists(object);

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The rest of one closed segment, ready for upload. Valid while its [SegmentSet] is open.
+/// Local batches, ready for upload. Valid while its [SegmentSet] is open.
 public record SegmentPiece(ObjectContent records, PieceIndex index) {
     /// Downloads the index of the piece before this one, null if there is none.
     public interface Previous {
@@ -54,9 +54,29 @@ public record SegmentPiece(ObjectContent records, PieceIndex index) {
         long end = chunks.isEmpty() ? log.endOf(index) : chunks.getLast().endOffset();
         byte[] producers = log.producerSnapshotBefore(index + 1);
         var snapshot =
-                ByteBuffer.wrap(isIntact(producers) ? producers : rebuiltProducers(log, index, offset, previous));
+                ByteBuffer.wrap(isIntact(producers) ? producers : rebuiltProducers(log, index, size, offset, previous));
         return new SegmentPiece(
                 records, new PieceIndex(offset, end, chunks, aborted(log, index, offset, end), snapshot));
+    }
+
+    /// Reads and verifies the offsets of an earlier piece, whose uploader may have had other segment boundaries. They
+    /// must end at or below the last stable offset.
+    ///
+    /// @return null if their batches do not have `sizeInBytes`
+    public static @Nullable SegmentPiece ofRange(
+            SegmentSet log, long offset, long end, int sizeInBytes, int chunkBytes, Previous previous)
+            throws IOException, StoreException {
+        SegmentRange records = SegmentRange.of(log, offset, end);
+        if (records.parts().isEmpty() || records.size() != sizeInBytes) {
+            return null;
+        }
+        SegmentRange.Part first = records.parts().getFirst();
+        SegmentRange.Part last = records.parts().getLast();
+        var chunks = Pieces.scan(records, first.segment().baseOffset(), end, chunkBytes, records.headers(log, offset));
+        Previous before = records.parts().size() == 1 ? previous : () -> null;
+        var snapshot = ByteBuffer.wrap(rebuiltProducers(log, last.index(), last.end(), offset, before));
+        return new SegmentPiece(
+                records, new PieceIndex(offset, end, chunks, aborted(log, first.index(), offset, end), snapshot));
     }
 
     private static boolean isIntact(byte @Nullable [] snapshot) {
@@ -65,7 +85,7 @@ public record SegmentPiece(ObjectContent records, PieceIndex index) {
 
     /// A crash can lose a snapshot. A new replica needs one for sequences and for transactions that span the tier's
     /// end.
-    private static byte[] rebuiltProducers(SegmentSet log, int index, long offset, Previous previous)
+    private static byte[] rebuiltProducers(SegmentSet log, int index, int end, long offset, Previous previous)
             throws IOException, StoreException {
         byte[] local = log.producerSnapshotBefore(index);
         PieceIndex before = isIntact(local) ? null : previous.index();
@@ -73,12 +93,13 @@ public record SegmentPiece(ObjectContent records, PieceIndex index) {
             return ProducerRecovery.snapshotAfter(
                     log,
                     index,
+                    end,
                     local == null ? new byte[0] : local,
                     log.segments().get(index).baseOffset());
         }
         byte[] uploaded = new byte[before.producerSnapshot().remaining()];
         before.producerSnapshot().duplicate().get(uploaded);
-        return ProducerRecovery.snapshotAfter(log, index, uploaded, offset);
+        return ProducerRecovery.snapshotAfter(log, index, end, uploaded, offset);
     }
 
     private static List<Aborted> aborted(SegmentSet log, int first, long offset, long end) throws IOException {

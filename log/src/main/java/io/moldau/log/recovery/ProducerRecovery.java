@@ -100,17 +100,18 @@ public final class ProducerRecovery {
         return () -> replay.finish(endOffset);
     }
 
-    /// The snapshot at the end of a closed segment. Changes no file.
+    /// The snapshot at byte `end` of a segment. Changes no file.
     ///
     /// @param snapshot that at `fromOffset`, which is in the segment; no producers if it is not intact
-    public static byte[] snapshotAfter(SegmentSet log, int index, byte[] snapshot, long fromOffset) throws IOException {
+    public static byte[] snapshotAfter(SegmentSet log, int index, int end, byte[] snapshot, long fromOffset)
+            throws IOException {
         var recovery =
                 new ProducerRecovery(log.storage(), log.directory(), Uuid.ZERO, 0, log.segments(), new TreeSet<>());
         var states = ProducerSnapshot.parse(snapshot, 0, Long.MAX_VALUE).orElseGet(ProducerStates::new);
         var replay = recovery.new Replay(states, 0, fromOffset, Long.MAX_VALUE, 0);
         // This snapshot has no times of appends, and the segment's file may have been replaced.
         replay.notBeforeMs = Long.MIN_VALUE;
-        replay.read(log.segments().get(index), log.sizeOf(index), Long.MAX_VALUE);
+        replay.read(log.segments().get(index), end, Long.MAX_VALUE);
         return ProducerSnapshot.withoutOwner(states);
     }
 

@@ -77,6 +77,9 @@ final class TierTask implements Task {
     private boolean busy;
     private boolean queued;
 
+    /// Whether the store lacks an object for the expired segments of the partition that is being visited.
+    private boolean foundLoss;
+
     TierTask(NodeContext node, Shared shared, Path directory) {
         this.node = node;
         this.directory = directory;
@@ -207,7 +210,9 @@ final class TierTask implements Task {
         int epoch = partition.leaderEpoch();
         boolean leads = partition.checkLeader(epoch) == Errors.NONE || uploadsForRestore(partition);
         TierSettings settings = partition.settings().tier();
+        foundLoss = false;
         boolean expired = settings.enabled() && releaseLocal(partition, settings);
+        repairPiece(partition, settings);
         if (leads) {
             TierLeader leader = leaders.get(partition);
             if (leader == null || leader.leaderEpoch != epoch) {
@@ -239,6 +244,21 @@ final class TierTask implements Task {
             } finally {
                 lastUploader = quota.waitNanos() > owed ? partition : lastUploader;
             }
+        }
+    }
+
+    /// A failure must not skip the leader's step.
+    private void repairPiece(Partition partition, TierSettings settings) {
+        TierLeader leader = leaders.get(partition);
+        boolean isIncomplete = foundLoss || (leader != null && leader.missingObject != null);
+        if (!isIncomplete || !settings.enabled() || !settings.copying() || quota.waitNanos() > 0) {
+            return;
+        }
+        try {
+            TierPointer tier = settings.pointer(partition.topicPartition().partition());
+            busy |= tier.hasRecords() && new PieceRepair(tiers, quota, partition, tier).repairNext();
+        } catch (StoreException | IOException | ApiException e) {
+            failed(partition, e);
         }
     }
 
@@ -309,6 +329,7 @@ final class TierTask implements Task {
         } catch (StoreException e) {
             failed(partition, e);
             leaders.failuresOf(partition).add(e);
+            foundLoss = TierLeader.isLoss(e);
             if (e.kind() == StoreException.Kind.NOT_FOUND && leaders.get(partition) instanceof TierLeader leader) {
                 leader.checkObjectsSoon();
             }

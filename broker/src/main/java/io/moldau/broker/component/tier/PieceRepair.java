@@ -1,0 +1,92 @@
+package io.moldau.broker.component.tier;
+
+import io.moldau.broker.component.tier.TierManifest.Piece;
+import io.moldau.broker.replica.Partition;
+import io.moldau.log.piece.PieceIndex;
+import io.moldau.log.piece.Pieces;
+import io.moldau.log.piece.SegmentPiece;
+import io.moldau.log.segment.SegmentSet;
+import io.moldau.log.store.StoreException;
+import io.moldau.metadata.image.TierPointer;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Uploads a piece that the store has lost again, from a replica's segments. It gets the same name and the same
+/// records, so it needs no commit, and any replica may do it at any time. Every method blocks.
+record PieceRepair(TierStore tiers, UploadQuota quota, Partition partition, TierPointer tier) {
+    private static final Logger LOG = LoggerFactory.getLogger(PieceRepair.class);
+
+    /// Repairs the first incomplete piece that begins in the local segments.
+    ///
+    /// @return false if there is none, or the segments do not have exactly its records
+    boolean repairNext() throws StoreException, IOException {
+        try (SegmentSet log = partition.log().pinSegments()) {
+            if (log == null
+                    || log.segments().getFirst().baseOffset() >= tier.endOffset()
+                    || partition.tier().conflicts(tier)) {
+                return false;
+            }
+            TierManifest manifest = TierManifest.of(tiers.objects(), tiers.prefix(partition), tier);
+            List<Piece> pieces = manifest.pieces();
+            int first = manifest.pieceFor(tier.startOffset());
+            while (first < pieces.size()
+                    && startOf(pieces, first) < log.segments().getFirst().baseOffset()) {
+                first++;
+            }
+            TierObjects.Needed missing = new TierObjects(tiers.objects(), tiers.prefix(partition), tier)
+                    .firstMissing(new TierManifest(pieces.subList(first, pieces.size()), List.of()), _ -> {});
+            return missing != null
+                    && !missing.name().equals(tier.manifest())
+                    && missing.endOffset() <= log.lastStableOffset()
+                    && upload(log, pieces, manifest.pieceFor(missing.endOffset() - 1));
+        }
+    }
+
+    private long startOf(List<Piece> pieces, int number) {
+        return number == 0 ? tier.startOffset() : pieces.get(number - 1).endOffset();
+    }
+
+    private boolean upload(SegmentSet log, List<Piece> pieces, int number) throws StoreException, IOException {
+        Piece lost = pieces.get(number);
+        PieceIndex stored = storedIndex(lost);
+        SegmentPiece piece = SegmentPiece.ofRange(
+                log,
+                stored == null ? startOf(pieces, number) : stored.baseOffset(),
+                lost.endOffset(),
+                lost.sizeInBytes(),
+                TierLeader.CHUNK_BYTES,
+                () -> number == 0 ? null : storedIndex(pieces.get(number - 1)));
+        if (piece == null
+                || piece.index().maxTimestamp() != lost.newestMs()
+                || (stored != null && !stored.chunks().equals(piece.index().chunks()))
+                || partition.log().hasChangedSince(log)) {
+            return false;
+        }
+        quota.charge(lost.sizeInBytes());
+        Pieces.put(tiers.objects(), key(lost), piece.records(), stored == null ? piece.index() : stored);
+        tiers.uploadedBytes.add(lost.sizeInBytes());
+        LOG.warn(
+                "Uploaded a piece again that the store had lost partition={} piece={}",
+                partition.topicPartition(),
+                lost.name());
+        return true;
+    }
+
+    private @Nullable PieceIndex storedIndex(Piece piece) throws StoreException {
+        try {
+            return Pieces.index(tiers.objects(), key(piece));
+        } catch (StoreException e) {
+            if (e.kind() != StoreException.Kind.NOT_FOUND) {
+                throw e;
+            }
+            return null;
+        }
+    }
+
+    private String key(Piece piece) {
+        return tiers.prefix(partition) + piece.name();
+    }
+}
