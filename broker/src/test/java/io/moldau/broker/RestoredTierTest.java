@@ -7,6 +7,7 @@ import io.moldau.broker.component.tier.TierNames;
 import io.moldau.broker.lifecycle.PositionFile;
 import io.moldau.common.Uuid;
 import io.moldau.common.hazard.Hazard;
+import io.moldau.log.PartitionLog;
 import io.moldau.log.dir.RunMarks;
 import io.moldau.log.storage.NioLogStorage;
 import io.moldau.metadata.image.MetadataImage;
@@ -71,6 +72,7 @@ class RestoredTierTest {
     private TestCluster cluster;
     private String address;
     private int written;
+    private int recoveries;
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({
@@ -247,6 +249,84 @@ class RestoredTierTest {
         assertThat(send(ORDERS)).isZero();
     }
 
+    @Test
+    void anEmptyPartitionOfARecoveredClusterRestartsWithoutTheStore() throws Exception {
+        writeFirst("other", 600_000);
+        recoverQuorum();
+        Await.until("the check of the store is committed", WAIT, () -> pointer().generation() > 0);
+        cluster.stop(1);
+        Files.move(objects("marker").getFirst(), data.resolve("marker"));
+
+        cluster.start();
+
+        assertThat(send(ORDERS)).isZero();
+    }
+
+    @Test
+    void aCommittedCheckOfTheStoreDoesNotOutlastTheNextRestore() throws Exception {
+        writeFirst("other", 600_000);
+        recoverQuorum();
+        Await.until("the check of the store is committed", WAIT, () -> pointer().generation() > 0);
+        stop();
+        AcceptedMetadataTest.copy(data.resolve("node-9"), data.resolve("checked"));
+        cluster.start();
+        for (int i = 0; i < 5; i++) {
+            send(ORDERS);
+        }
+        Await.until("two segments are uploaded", WAIT, () -> pointer().endOffset() >= 4);
+        stop();
+        Files.move(data.resolve("node-9"), data.resolve("lost"));
+        Files.move(data.resolve("checked"), data.resolve("node-9"));
+        Files.move(data.resolve("node-1"), data.resolve("lost-broker"));
+
+        recoverStoppedQuorum();
+
+        assertThat(send(ORDERS)).isBetween(4L, 5L);
+    }
+
+    @Test
+    void theUploadsOfACopyDoNotKeepAnEmptyReplicaOfTheOriginalOffline() throws Exception {
+        writeFirst("orders", 600_000);
+        stop();
+        swapWithCopy();
+        int atSnapshot = written;
+        cluster.start();
+        for (int i = 0; i < 3; i++) {
+            writeToTier(ORDERS);
+        }
+        stop();
+        swapWithCopy();
+        written = atSnapshot;
+        cluster.start();
+        writeToTier(ORDERS);
+        long uploaded = pointer().endOffset();
+        cluster.stop(1);
+        Files.move(data.resolve("node-1"), data.resolve("lost-broker"));
+
+        cluster.start();
+
+        Await.until(
+                "the replica leads",
+                Duration.ofSeconds(20),
+                () -> cluster.node(1).logDirs().get(new io.moldau.common.TopicPartition("orders", 0))
+                                instanceof PartitionLog log
+                        && log.view().logEndOffset() == uploaded);
+        assertThat(send(ORDERS)).isEqualTo(uploaded);
+    }
+
+    /// The first call takes the snapshot.
+    private void swapWithCopy() throws Exception {
+        for (String node : List.of("node-1", "node-9")) {
+            Path other = data.resolve("other-" + node);
+            if (Files.notExists(other)) {
+                AcceptedMetadataTest.copy(data.resolve(node), other);
+            }
+            Files.move(data.resolve(node), data.resolve("swapped"));
+            Files.move(other, data.resolve(node));
+            Files.move(data.resolve("swapped"), other);
+        }
+    }
+
     private PartitionRegistration orders(int brokerId) {
         var topic = cluster.node(brokerId).metadata().image().topics().topic("orders");
         return Objects.requireNonNull(Objects.requireNonNull(topic).partition(0));
@@ -266,8 +346,12 @@ class RestoredTierTest {
 
     private void recoverQuorum() throws Exception {
         stop();
+        recoverStoppedQuorum();
+    }
+
+    private void recoverStoppedQuorum() throws Exception {
         Path folder = data.resolve("node-9");
-        var random = new Random(1);
+        var random = new Random(++recoveries);
         var sources = RecoverySources.of(
                 List.of(SurvivingLog.read(folder.resolve("__cluster_metadata")).orElseThrow()));
         var identity = new Properties();
@@ -395,14 +479,18 @@ class RestoredTierTest {
         assertThat(keys()).isEqualTo(keysFrom(8));
     }
 
-    /// @return the manifests at the time of the copy
-    private List<Path> writeAroundACopy(String firstTopic, int deleteDelayMs) throws Exception {
+    private void writeFirst(String firstTopic, int deleteDelayMs) throws Exception {
         cluster = cluster(deleteDelayMs).start();
         try (Admin admin = admin()) {
             admin.createTopics(List.of(tiered("orders"), tiered("other"))).all().get();
         }
         writeToTier(new TopicPartition(firstTopic, 0));
         written = firstTopic.equals("orders") ? written : 0;
+    }
+
+    /// @return the manifests at the time of the copy
+    private List<Path> writeAroundACopy(String firstTopic, int deleteDelayMs) throws Exception {
+        writeFirst(firstTopic, deleteDelayMs);
         stop();
         AcceptedMetadataTest.copy(data.resolve("node-9"), data.resolve("backup"));
         List<Path> known = objects(".manifest");

@@ -9,6 +9,7 @@ import io.moldau.log.LogView;
 import io.moldau.log.TimestampAndOffset;
 import io.moldau.log.storage.StorageException;
 import io.moldau.metadata.image.TierPointer;
+import io.moldau.metadata.partition.EpochGenerations;
 import io.moldau.metadata.partition.PartitionRegistration;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -19,9 +20,6 @@ import org.slf4j.LoggerFactory;
 /// Makes one log of a replica's segments and its partition's tier. Has no state; any thread.
 public record PartitionTier(Partition partition) {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionTier.class);
-
-    /// A recovery of the quorum and `metadata accept` both raise leader epochs at least this far.
-    private static final int FIRST_SKIPPED_EPOCH = 1 << 13;
 
     /// Offsets without a batch; the end is exclusive.
     record Gap(long start, long end) {}
@@ -34,7 +32,7 @@ public record PartitionTier(Partition partition) {
     /// pointer yet is not rebuilt.
     @SuppressWarnings("ReferenceEquality") // A committed pointer can equal NONE.
     static boolean mayBeRestored(TierPointer tier, int leaderEpoch) {
-        return leaderEpoch >= FIRST_SKIPPED_EPOCH && tier != TierPointer.NONE;
+        return leaderEpoch >= EpochGenerations.MIN_SKIP && tier != TierPointer.NONE;
     }
 
     /// Whether the leader has yet to find out if the store has records below the local log. It then commits either a
@@ -135,13 +133,23 @@ public record PartitionTier(Partition partition) {
         TierPointer tier = pointer();
         long end = partition.logEndOffset();
         return end < (tier.hasRecords() ? tier.endOffset() : tier.startOffset())
-                || (end == 0 && mayBeRestored(tier, leaderEpoch) && !isCheckedFor(leaderEpoch));
+                || (lacksCommittedCheck(leaderEpoch) && !holds(partition.tierCheckedEpoch, leaderEpoch));
+    }
+
+    /// Whether the log is empty, and the metadata does not show that the store has no later pieces. A pointer that
+    /// never had records shows that by the leader epoch of the check, in place of that of its last record.
+    public boolean lacksCommittedCheck(int leaderEpoch) {
+        TierPointer tier = pointer();
+        return partition.logEndOffset() == 0
+                && mayBeRestored(tier, leaderEpoch)
+                && !(tier.endOffset() == 0 && holds(tier.endEpoch(), leaderEpoch));
     }
 
     /// A check holds for ordinary elections, but not once the epochs have skipped again.
-    private boolean isCheckedFor(int leaderEpoch) {
-        int checked = partition.tierCheckedEpoch;
-        return checked >= FIRST_SKIPPED_EPOCH && leaderEpoch - checked < FIRST_SKIPPED_EPOCH / 2;
+    private static boolean holds(int checkedEpoch, int leaderEpoch) {
+        return checkedEpoch >= EpochGenerations.MIN_SKIP
+                && leaderEpoch - checkedEpoch < EpochGenerations.MIN_SKIP / 2
+                && !EpochGenerations.differ(checkedEpoch, leaderEpoch);
     }
 
     /// Only a leader that has checked the store adds a replica to the ISR, so a failover does not need the store.

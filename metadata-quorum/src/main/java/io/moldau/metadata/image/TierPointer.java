@@ -9,7 +9,8 @@ import io.moldau.metadata.record.PartitionTierRecord;
 /// @param generation counts the manifests
 /// @param startOffset the log start offset; DeleteRecords may move it beyond `endOffset`
 /// @param endOffset the first offset that is not uploaded
-/// @param endEpoch the leader epoch of the last uploaded record
+/// @param endEpoch the leader epoch of the last uploaded record. Before the first upload -1, or the epoch in which a
+///     leader of the empty partition found no later pieces in the store
 /// @param manifest its name under the partition's prefix; empty before the first upload
 public record TierPointer(
         long generation, long startOffset, long endOffset, int endEpoch, long bytes, String manifest) {

@@ -9,6 +9,10 @@ public final class EpochGenerations {
 
     private static final int SIZE = 1 << 16;
 
+    /// The least that a recovery of the quorum and a restore add to leader epochs. A skip to the next block ends above
+    /// it too, so a partition below it has never had older metadata brought back.
+    public static final int MIN_SKIP = 1 << 13;
+
     /// No block follows the one that begins here.
     public static final int LAST = Integer.MAX_VALUE - SIZE + 1;
 

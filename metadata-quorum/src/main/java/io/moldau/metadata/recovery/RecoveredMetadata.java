@@ -7,6 +7,7 @@ import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.MetadataProvenance;
 import io.moldau.metadata.image.MetadataRecovery;
 import io.moldau.metadata.image.snapshot.ImageWriter;
+import io.moldau.metadata.partition.EpochGenerations;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.record.ClusterRecord;
 import io.moldau.metadata.record.CountersRecord;
@@ -37,7 +38,7 @@ public final class RecoveredMetadata {
     /// Up to as much again is added at random, so that two recoveries from one source use different epochs.
     /// The sum mostly stays within a block of [EpochGenerations]. Epochs remain unique, so followers need not
     /// compare batches, which would make them copy compacted logs again.
-    private static final int LEADER_EPOCH_GAP = 1 << 13;
+    private static final int LEADER_EPOCH_GAP = EpochGenerations.MIN_SKIP;
 
     private static final long PRODUCER_ID_GAP = 1L << 32;
     /// Two recoveries from one source must not hand out the same producer ids.

@@ -75,6 +75,7 @@ final class TierLeader {
     private long nextSweepNanos;
     private long nextCleanupNanos;
     private long nextCheckNanos;
+    private boolean foundLaterManifest;
     /// Why this step has not rebuilt the tier. Its remedy keeps the records, so it replaces that of a later failure.
     private @Nullable StoreException rebuildFailure;
 
@@ -166,6 +167,9 @@ final class TierLeader {
             commit = tiers.commitStart(partition, leaderEpoch, localStart());
             return false;
         }
+        if (settings.enabled() && commitsEmptyStore(tier)) {
+            return false;
+        }
         long nowMs = node.time().milliseconds();
         long now = node.time().nanoseconds();
         if (ownership.mayDelete() && now - nextCleanupNanos >= 0) {
@@ -183,6 +187,19 @@ final class TierLeader {
         try (SegmentSet log = partition.log().pinSegments()) {
             return log != null && advance(settings, tier, log, image, nowMs);
         }
+    }
+
+    /// So that the empty partition needs no store for its next election, even if all its brokers restart.
+    private boolean commitsEmptyStore(TierPointer tier) throws StoreException {
+        if (foundLaterManifest || tier.endOffset() > 0 || !partition.tier().lacksCommittedCheck(leaderEpoch)) {
+            return false;
+        }
+        foundLaterManifest =
+                new TierRebuild(tiers.objects(), tiers.prefix(partition), tier, List.of()).hasLaterManifest();
+        if (!foundLaterManifest) {
+            send(new TierPointer(tier.generation() + 1, tier.startOffset(), 0, leaderEpoch, 0, tier.manifest()));
+        }
+        return !foundLaterManifest;
     }
 
     /// The next step lists the store, because a request has found an object missing.

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The keys of tiered storage: `STORE/TOPIC/PARTITION/INCARNATION-EPOCH-GENERATION-RANDOM.KIND`. No key is written
-/// twice.
+/// with other records.
 public final class TierNames {
     static final String MANIFEST = ".manifest";
     private static final Pattern OBJECT = Pattern.compile("([^-]*)-(\\d{1,9})-(\\d{1,18})-[^-]*");
@@ -95,8 +95,13 @@ public final class TierNames {
     }
 
     static boolean isManifestAfter(String name, long generation) {
+        return name.endsWith(MANIFEST) && generationOf(name) > generation;
+    }
+
+    /// -1 if the name is not one that [#fresh] makes.
+    static long generationOf(String name) {
         Matcher parts = OBJECT.matcher(name);
-        return parts.matches() && name.endsWith(MANIFEST) && Long.parseLong(parts.group(3)) > generation;
+        return parts.matches() ? Long.parseLong(parts.group(3)) : -1;
     }
 
     private static String tag(Uuid id) {

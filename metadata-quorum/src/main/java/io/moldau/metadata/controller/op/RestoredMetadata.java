@@ -9,6 +9,7 @@ import io.moldau.metadata.image.ConfigResource;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.message.SavedTopic;
+import io.moldau.metadata.partition.EpochGenerations;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.partition.ReplicaPlacer;
 import io.moldau.metadata.partition.StripedReplicaPlacer;
@@ -33,7 +34,7 @@ final class RestoredMetadata {
     /// Clients ignore metadata with a lower leader epoch than they have seen, also after the cut. Up to as much again
     /// is
     /// added at random.
-    private static final int LEADER_EPOCH_GAP = 1 << 13;
+    private static final int LEADER_EPOCH_GAP = EpochGenerations.MIN_SKIP;
 
     private static final int MAX_SKIPPED_SETTINGS = 50;
 
