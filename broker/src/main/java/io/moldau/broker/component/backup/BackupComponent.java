@@ -116,7 +116,7 @@ public final class BackupComponent implements Component, MetadataPublisher {
     private synchronized void updateHazard() {
         MetadataImage image = node.image();
         boolean hasData = !image.topics().topics().isEmpty() && !image.backups().isRestoring();
-        BackupWatch.restoreHazard(image.backups())
+        BackupWatch.restoreHazard(image.backups(), RestoreCalls.absentBrokers(image))
                 .or(() -> watch.hazard(image.backups().backup(), hasData, intervalMs(image), context.nowMs()))
                 .ifPresentOrElse(
                         text -> node.hazards().raise(Hazard.BACKUP_STALLED, "", text),

@@ -3,6 +3,7 @@ package io.moldau.broker.component.backup;
 import io.moldau.metadata.image.BackupState;
 import io.moldau.metadata.record.BackupRecord;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -47,11 +48,17 @@ final class BackupWatch {
         return Optional.of(newest(backup) + " " + delay(backup, intervalMs));
     }
 
-    static Optional<String> restoreHazard(BackupState state) {
-        return state.isRestoring() && !state.restoreProblem().isEmpty()
-                ? Optional.of(
-                        "A restore cannot go on, and its partitions have no leader until it does. 'moldau backup status' has the cause and the remedy.")
-                : Optional.empty();
+    /// @param absentBrokers those that the restore waits for, and that are not running
+    static Optional<String> restoreHazard(BackupState state, List<Integer> absentBrokers) {
+        if (!state.isRestoring() || (state.restoreProblem().isEmpty() && absentBrokers.isEmpty())) {
+            return Optional.empty();
+        }
+        String cause = state.restoreProblem().isEmpty()
+                ? "It waits until these brokers run again: " + absentBrokers + "."
+                : "'moldau backup status' has the cause and the remedy.";
+        return Optional.of("A restore cannot go on, and its partitions have no leader until it does. " + cause
+                + " To give it up, stop all nodes, empty their log.dirs and metadata.log.dir, start them, and restore"
+                + " again, with another --at or with --exclude TOPIC. This cluster has no records of its own yet.");
     }
 
     private boolean isOverdue(BackupRecord backup, long intervalMs, long nowMs) {

@@ -9,7 +9,10 @@ import io.moldau.broker.replica.PartitionRegistry;
 import io.moldau.common.ApiException;
 import io.moldau.common.TopicPartition;
 import io.moldau.log.piece.PieceIndex;
+import io.moldau.log.piece.Pieces;
+import io.moldau.log.space.DirectorySpace;
 import io.moldau.log.store.StoreException;
+import io.moldau.metadata.image.ConfigurationsImage;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.message.AdvanceRestoreRequest;
@@ -48,7 +51,10 @@ public final class ReplicaLoader {
     private static final long MEMORY_WAIT_MS = 5;
     private static final long UPLOAD_WAIT_MS = 50;
 
-    private record Replica(TopicPartition name, SavedChain chain) {}
+    /// Records of tiered topics pass their local retention while a restore waits for space.
+    private static final long MEASURE_MS = 60_000;
+
+    private record Replica(TopicPartition name, SavedChain chain, boolean isUploader) {}
 
     private final BackupContext context;
     private final PartitionRegistry partitions;
@@ -99,9 +105,9 @@ public final class ReplicaLoader {
                 throw Steps.passing("A topic of the backup is missing in the metadata.");
             }
             if (partition.replicas().contains(context.node().nodeId()) && !partition.hasLeader()) {
-                var replica = new Replica(new TopicPartition(topic.name(), chain.getPartition()), chain);
                 boolean isUploader = image.backups().tierUploader(partition)
                         == context.node().nodeId();
+                var replica = new Replica(new TopicPartition(topic.name(), chain.getPartition()), chain, isUploader);
                 (isUploader && isTiered(replica) ? replicas : others).add(replica);
                 totalOffsets += chain.getEndOffset() - chain.getStartOffset();
             }
@@ -125,26 +131,50 @@ public final class ReplicaLoader {
         });
     }
 
-    /// Reports a shortage for as long as it lasts.
+    /// Reports a shortage for as long as it lasts. Fails with it if the need may have changed, so that the next loader
+    /// measures again.
     private CompletableFuture<Void> awaitSpace() {
         var space = new RestoreSpace();
+        ConfigurationsImage settings = context.node().image().configs();
+        long beganMs = context.monotonicMs();
         return steps.each(replicas, LANES, replica -> steps.run(() -> measure(replica, space)))
                 .thenCompose(_ -> steps.repeat(() -> {
                     Optional<String> shortage = space.shortage();
                     spaceChecked.set(shortage.isEmpty());
+                    boolean isOutdated = context.monotonicMs() - beganMs >= MEASURE_MS
+                            || !settings.equals(context.node().image().configs());
+                    if (shortage.isPresent() && isOutdated && replicas.stream().anyMatch(this::hasTier)) {
+                        throw Steps.passing(shortage.get());
+                    }
                     return report(false, shortage.orElse(""))
                             .thenCompose(_ -> shortage.isPresent() ? steps.pause(REPORT_MS) : Steps.END);
                 }));
     }
 
     private void measure(Replica replica, RestoreSpace space) throws StoreException {
-        if (isTiered(replica)) {
-            return;
-        }
         Partition partition = partitions.online(replica.name());
+        DirectorySpace directory = partition.log().space();
         SavedChain chain = replica.chain();
-        long offset = Math.max(partition.logEndOffset(), chain.getStartOffset());
-        space.add(partition.log().space(), context.store().pieces(prefix(chain), chain, offset, _ -> true), offset);
+        if (hasTier(replica)) {
+            space.noteTiered(directory, replica.name().topic());
+        }
+        if (!isTiered(replica)) {
+            long offset = Math.max(partition.logEndOffset(), chain.getStartOffset());
+            space.add(directory, context.store().pieces(prefix(chain), chain, offset, _ -> true), offset);
+        } else if (replica.isUploader()) {
+            // The other replicas may skip all that is uploaded.
+            long retained = RetainedBytes.of(
+                    context.store().pieces(prefix(chain), chain, chain.getStartOffset(), _ -> true),
+                    partition.settings().tier().local(),
+                    piece -> Pieces.index(context.store().objects(), prefix(chain) + piece.getName())
+                            .maxTimestamp(),
+                    context.nowMs());
+            space.add(directory, Math.max(0, retained - partition.log().view().sizeInBytes()));
+        }
+    }
+
+    private boolean hasTier(Replica replica) {
+        return partitions.online(replica.name()).settings().tier().enabled();
     }
 
     private String prefix(SavedChain chain) {
@@ -258,14 +288,19 @@ public final class ReplicaLoader {
             Partition partition, FollowerTerm term, SavedChain chain, SavedRange piece, PieceIndex.Chunk chunk) {
         try {
             ByteBuffer bytes = context.store().batches(prefix(chain), piece, chunk);
-            var batches = new RecordBatches(bytes.duplicate());
-            while (batches.next() && batches.batch().nextOffset() <= partition.logEndOffset()) {
-                bytes.position(batches.nextPosition());
-            }
-            return append(partition, term, stale.adjust(chain, bytes.slice()));
+            return append(partition, term, stale.adjust(chain, notInLog(partition, bytes)));
         } catch (StoreException | RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    private static ByteBuffer notInLog(Partition partition, ByteBuffer all) {
+        ByteBuffer rest = all.slice();
+        var batches = new RecordBatches(all.slice());
+        while (batches.next() && batches.batch().nextOffset() <= partition.logEndOffset()) {
+            rest.position(batches.nextPosition());
+        }
+        return rest.slice();
     }
 
     private synchronized boolean claimReport() {
@@ -278,21 +313,40 @@ public final class ReplicaLoader {
 
     /// All records of a cut are committed, so the high watermark follows the log's end.
     private CompletableFuture<Boolean> append(Partition partition, FollowerTerm term, ByteBuffer batches) {
-        return change(
-                partition,
-                done -> partition.appendAsFollower(
-                        term, partition.logEndOffset(), HeapRecords.of(batches), Long.MAX_VALUE, done));
+        return steps.repeat(() -> {
+                    var outcome = new CompletableFuture<FollowerOutcome>();
+                    var records = HeapRecords.of(notInLog(partition, batches));
+                    partition.appendAsFollower(
+                            term, partition.logEndOffset(), records, Long.MAX_VALUE, outcome::complete);
+                    return outcome.thenComposeAsync(result -> retriesAppend(partition, result), steps);
+                })
+                .thenApply(_ -> true);
     }
 
-    private CompletableFuture<Boolean> change(Partition partition, Consumer<FollowerCallback> change) {
+    /// A small disk can fill faster than uploads free it.
+    private CompletableFuture<Boolean> retriesAppend(Partition partition, FollowerOutcome outcome) {
+        if (outcome instanceof FollowerOutcome.DiskFull
+                && firstFailure.get() == null
+                && uploads.endsFullDisk(partition.log().space())) {
+            return steps.pause(UPLOAD_WAIT_MS);
+        }
+        requireDone(partition, outcome);
+        return Steps.END;
+    }
+
+    private CompletableFuture<Void> change(Partition partition, Consumer<FollowerCallback> change) {
         var outcome = new CompletableFuture<FollowerOutcome>();
         change.accept(outcome::complete);
-        return outcome.thenApply(result -> switch (result) {
-            case FollowerOutcome.Position _ -> true;
+        return outcome.thenAccept(result -> requireDone(partition, result));
+    }
+
+    private static void requireDone(Partition partition, FollowerOutcome outcome) {
+        switch (outcome) {
+            case FollowerOutcome.Position _ -> {}
             case FollowerOutcome.Superseded _ -> throw failed(partition, "its role has changed");
             case FollowerOutcome.DiskFull _ -> throw failed(partition, "the disk is full");
             case FollowerOutcome.Failed failed -> throw failed(partition, failed.message());
-        });
+        }
     }
 
     private static ApiException failed(Partition partition, String reason) {

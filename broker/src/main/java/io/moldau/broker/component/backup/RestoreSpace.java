@@ -15,12 +15,24 @@ final class RestoreSpace {
 
     private final Map<String, Need> volumes = new TreeMap<>();
 
+    /// By volume, one of its tiered topics.
+    private final Map<String, String> tieredTopics = new TreeMap<>();
+
     /// A piece that begins before `offset` is not counted, because only an unknown part of it is loaded.
     synchronized void add(DirectorySpace directory, List<SavedRange> pieces, long offset) {
         long bytes = pieces.stream()
                 .filter(piece -> piece.getBaseOffset() >= offset)
                 .mapToLong(SavedRange::getBytes)
                 .sum();
+        add(directory, bytes);
+    }
+
+    /// The remedy for a shortage on that volume then names the settings of the topic.
+    synchronized void noteTiered(DirectorySpace directory, String topic) {
+        tieredTopics.merge(directory.volume(), topic, (one, other) -> one.compareTo(other) < 0 ? one : other);
+    }
+
+    synchronized void add(DirectorySpace directory, long bytes) {
         volumes.merge(
                 directory.volume(),
                 new Need(directory, bytes),
@@ -34,12 +46,21 @@ final class RestoreSpace {
             if (need.bytes() > free) {
                 return Optional.of("Not enough disk space: the replicas on the volume of '"
                         + need.directory().path() + "' need at least " + need.bytes() + " more bytes, and " + free
-                        + " are available. Free or add space, and the restore continues. Or start again with more"
-                        + " brokers, fewer --replicas, or --exclude. If the file system compresses, set"
+                        + " are available. Free or add space, and the restore continues."
+                        + tierRemedy(need.directory())
+                        + " Or start again with more brokers, fewer --replicas, or --exclude. If the file system compresses, set"
                         + " moldau.storage.full.bytes=0 to skip this check, and unset it after the restore.");
             }
         }
         return Optional.empty();
+    }
+
+    private String tierRemedy(DirectorySpace directory) {
+        String topic = tieredTopics.get(directory.volume());
+        return topic == null
+                ? ""
+                : " Or let tiered topics keep less on the disks, as with 'moldau configs set topic " + topic
+                        + " remote.log.copy.disable=false local.retention.bytes=BYTES'.";
     }
 
     private static long freeBytes(DirectorySpace directory) {

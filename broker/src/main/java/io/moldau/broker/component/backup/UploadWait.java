@@ -22,6 +22,17 @@ final class UploadWait {
     /// For so many of the store's timeouts without a commit, an upload may still be in progress.
     private static final int MAX_TIMEOUTS = 4;
 
+    /// After a commit, the segments are deleted and the disk is checked again within this time.
+    private static final long RELEASE_MS = 10_000;
+
+    private enum Volume {
+        NOT_TIERED,
+        TIERED,
+        /// A replica has segments that it deletes once they are uploaded.
+        AWAITS_UPLOADS
+    }
+
+    private final VolumeScans<Volume> scans = new VolumeScans<>();
     private final BackupContext context;
     private final PartitionRegistry partitions;
     private @Nullable TiersImage seen;
@@ -40,11 +51,29 @@ final class UploadWait {
 
     /// Many small partitions can fill the disk although none of them has a backlog.
     private boolean uploadsWouldFreeSpace(DirectorySpace directory) {
-        return directory.level() != SpaceLevel.AMPLE
-                && partitions.onlinePartitions().stream()
-                        .anyMatch(it -> it.settings().tier().limitsLocalLog()
-                                && it.log().space().volume().equals(directory.volume())
-                                && !expired(it).isEmpty());
+        return directory.level() != SpaceLevel.AMPLE && stateOf(directory) == Volume.AWAITS_UPLOADS;
+    }
+
+    /// Whether a full disk is about to have space again, so that it is no problem to report.
+    boolean endsFullDisk(DirectorySpace directory) {
+        return switch (stateOf(directory)) {
+            case NOT_TIERED -> false;
+            case TIERED -> msSinceCommit() < RELEASE_MS;
+            case AWAITS_UPLOADS -> uploadsProgress();
+        };
+    }
+
+    private Volume stateOf(DirectorySpace directory) {
+        return scans.get(directory.volume(), context.monotonicMs(), () -> {
+            List<Partition> tiered = partitions.onlinePartitions().stream()
+                    .filter(it -> it.settings().tier().limitsLocalLog()
+                            && it.log().space().volume().equals(directory.volume()))
+                    .toList();
+            if (tiered.isEmpty()) {
+                return Volume.NOT_TIERED;
+            }
+            return tiered.stream().anyMatch(it -> !expired(it).isEmpty()) ? Volume.AWAITS_UPLOADS : Volume.TIERED;
+        });
     }
 
     /// Only closed segments are uploaded, and a small partition has no other.
@@ -64,16 +93,20 @@ final class UploadWait {
         }
     }
 
+    private boolean uploadsProgress() {
+        long timeoutMs = context.node().config().get(StoreKeys.TIMEOUT_MS);
+        return msSinceCommit() / MAX_TIMEOUTS < timeoutMs
+                && context.node().hazards().count(Hazard.TIER_STORE_UNUSABLE) == 0;
+    }
+
     /// Any commit counts, because this partition's uploader may be busy with others.
     @SuppressWarnings("ReferenceEquality") // An image that has not changed is the same object.
-    private synchronized boolean uploadsProgress() {
+    private synchronized long msSinceCommit() {
         TiersImage tiers = context.node().image().tiers();
         if (tiers != seen) {
             seen = tiers;
             seenMs = context.monotonicMs();
         }
-        long timeoutMs = context.node().config().get(StoreKeys.TIMEOUT_MS);
-        return (context.monotonicMs() - seenMs) / MAX_TIMEOUTS < timeoutMs
-                && context.node().hazards().count(Hazard.TIER_STORE_UNUSABLE) == 0;
+        return context.monotonicMs() - seenMs;
     }
 }

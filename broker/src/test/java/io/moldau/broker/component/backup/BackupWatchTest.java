@@ -2,7 +2,10 @@ package io.moldau.broker.component.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.metadata.image.BackupState;
 import io.moldau.metadata.record.BackupRecord;
+import io.moldau.metadata.record.RestoreRecord;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class BackupWatchTest {
@@ -65,5 +68,15 @@ class BackupWatchTest {
         return backup.toBuilder()
                 .setRun(BackupRecord.Run.newBuilder().setBrokerId(7))
                 .build();
+    }
+
+    @Test
+    void aRestoreThatWaitsForAnAbsentBrokerIsAHazard() {
+        var state = new BackupState(
+                BackupRecord.getDefaultInstance(),
+                RestoreRecord.newBuilder().setPhase(RestoreRecord.Phase.LOADING).build());
+
+        assertThat(BackupWatch.restoreHazard(state, List.of())).isEmpty();
+        assertThat(BackupWatch.restoreHazard(state, List.of(2)).orElseThrow()).contains("[2]", "To give it up");
     }
 }

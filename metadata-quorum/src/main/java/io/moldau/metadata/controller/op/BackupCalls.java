@@ -4,7 +4,6 @@ import io.moldau.metadata.controller.ControllerResult;
 import io.moldau.metadata.controller.NodeCall;
 import io.moldau.metadata.controller.OperatorCalls;
 import io.moldau.metadata.image.BackupState;
-import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.message.BackupStatusRequest;
@@ -12,7 +11,6 @@ import io.moldau.metadata.message.BackupStatusResponse;
 import io.moldau.metadata.message.CreateBackupRequest;
 import io.moldau.metadata.message.ReportBackupRequest;
 import io.moldau.metadata.record.BackupRecord;
-import io.moldau.metadata.record.RestoreRecord;
 import java.util.List;
 
 /// The controller's part in a backup: it keeps requests and progress. A broker does the work.
@@ -50,16 +48,9 @@ public final class BackupCalls {
     }
 
     public static ControllerResult<BackupStatusResponse> status(MetadataImage image, BackupStatusRequest request) {
-        BackupStatusResponse.Builder status = describe(image.backups()).toBuilder();
-        if (status.getRestore().getPhase() == RestoreRecord.Phase.LOADING) {
-            for (int id : RestoreCalls.awaitedBrokers(image)) {
-                BrokerRegistration broker = image.cluster().broker(id);
-                if (broker == null || !broker.isActive()) {
-                    status.addAbsentBrokers(id);
-                }
-            }
-        }
-        return ControllerResult.answer(status.build());
+        return ControllerResult.answer(describe(image.backups()).toBuilder()
+                .addAllAbsentBrokers(RestoreCalls.absentBrokers(image))
+                .build());
     }
 
     /// Requests share a ticket until a run has started for it, so every cut is later than its requests.

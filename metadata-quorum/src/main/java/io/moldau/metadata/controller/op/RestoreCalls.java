@@ -200,6 +200,16 @@ public final class RestoreCalls {
                         .setProblem(problem));
     }
 
+    /// The brokers that a loading restore waits for, and that are not running.
+    public static List<Integer> absentBrokers(MetadataImage image) {
+        if (image.backups().restore().getPhase() != Phase.LOADING) {
+            return List.of();
+        }
+        return awaitedBrokers(image).stream()
+                .filter(id -> !(image.cluster().broker(id) instanceof BrokerRegistration broker && broker.isActive()))
+                .toList();
+    }
+
     /// The brokers with replicas that are down, or whose current process has not loaded them all.
     public static Set<Integer> awaitedBrokers(MetadataImage image) {
         Set<Integer> awaited = new TreeSet<>();

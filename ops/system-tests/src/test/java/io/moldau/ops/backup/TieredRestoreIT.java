@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Each test begins with a cut of two tiered partitions of 30 MB, in which every third transaction is aborted.
 @RunsIn({Part.CI, Part.BACKUP})
@@ -115,22 +118,82 @@ class TieredRestoreIT {
         moldau("backup create").succeeded();
         stop();
         capacityBytes = 30 << 20;
-        start(
-                "restored",
-                1,
-                Map.of(
-                        "moldau.storage.short.bytes", Integer.toString(15 << 20),
-                        "moldau.storage.full.bytes", Integer.toString(4 << 20),
-                        "moldau.storage.reserve.bytes", "0"));
+        startWithMarks(1, 15 << 20);
 
-        // It exits early if the disk is full for a moment.
-        moldau("backup restore");
+        moldau("backup restore").succeeded();
 
+        assertAllCommittedRecordsAreRead();
+    }
+
+    @Test
+    void aDiskThatFillsFasterThanUploadsFreeItIsNoFailure() throws Exception {
+        capacityBytes = 9 << 20;
+        startWithMarks(1, 6 << 20);
+
+        moldau("backup restore").succeeded();
+
+        assertAllCommittedRecordsAreRead();
+    }
+
+    @Test
+    void aDiskThatStaysShortForAnotherReasonOnlySlowsTheRestore() throws Exception {
+        capacityBytes = 200 << 20;
+        startWithMarks(2, 300 << 20);
+
+        moldau("backup restore --replicas 2").succeeded();
+
+        assertAllCommittedRecordsAreRead();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"local.retention.bytes=1000000000", "local.retention.bytes=-2 remote.log.copy.disable=true"})
+    void whatMustStayLocalIsCheckedFirstAndTheRemedyWorks(String settings) throws Exception {
+        start("original", 1, Map.of());
+        moldau("configs set topic archive " + settings).succeeded();
+        moldau("backup create").succeeded();
+        stop();
+        capacityBytes = 35 << 20;
+        startWithMarks(1, 15 << 20);
+        String remedy = "configs set topic archive remote.log.copy.disable=false local.retention.bytes=";
+
+        assertThat(moldau("backup restore").endedWith(1)).contains("Not enough disk space", remedy);
+        assertThat(localBytes(1, 0) + localBytes(1, 1)).isZero();
+
+        moldau(remedy + 1).succeeded();
         Await.until(
                 "the restore is open",
-                Duration.ofSeconds(60),
+                Duration.ofSeconds(50),
                 () -> moldau("backup status").succeeded().contains("is open"));
         assertAllCommittedRecordsAreRead();
+    }
+
+    @Test
+    void aRestoreThatCannotFinishIsAHazardWhoseRemedyWorks() throws Exception {
+        try (Stream<Path> files = Files.walk(folder.resolve("backups/data"))) {
+            Files.delete(files.max(Comparator.comparingLong(it -> it.toFile().length()))
+                    .orElseThrow());
+        }
+        start("abandoned", 2, Map.of());
+        moldau("backup restore --replicas 2").endedWith(1);
+        Await.until(
+                "the hazard names the way out",
+                () -> services.hazards().all().stream().anyMatch(it -> it.text().contains("empty their log.dirs")));
+        stop();
+
+        start("restored", 1, Map.of());
+
+        assertThat(moldau("backup restore --exclude archive").succeeded()).contains("is open");
+    }
+
+    private void startWithMarks(int count, int shortBytes) throws Exception {
+        start(
+                "restored",
+                count,
+                Map.of(
+                        "moldau.storage.short.bytes", Integer.toString(shortBytes),
+                        "moldau.storage.full.bytes", Integer.toString(4 << 20),
+                        "moldau.storage.reserve.bytes", "0"));
     }
 
     @Test
