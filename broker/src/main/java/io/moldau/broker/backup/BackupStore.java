@@ -36,13 +36,22 @@ public record BackupStore(ObjectStore objects) {
     public static final String DATA = "data/";
     public static final String PAGE_SUFFIX = ".page";
 
-    private static final ObjectFormat CUT_BELOW_LEVEL_5 = new ObjectFormat("cut", 0x4D42_4354, 1, 32 << 20);
+    /// Every release reads this much.
+    private static final int MAX_CUT_BYTES = 32 << 20;
+
+    /// The most pieces in a page, and in the chain that leads to it.
+    private static final int PAGE_PIECES = 32;
+
+    /// Of the entry of one piece.
+    private static final int PIECE_BYTES = 64;
+
+    private static final ObjectFormat CUT_BELOW_LEVEL_5 = new ObjectFormat("cut", 0x4D42_4354, 1, MAX_CUT_BYTES);
 
     /// The body is the same. The version keeps group members in Kafka's encoding from releases that cannot load them.
-    private static final ObjectFormat CUT = new ObjectFormat("cut", 0x4D42_4354, 2, 32 << 20);
+    private static final ObjectFormat CUT = new ObjectFormat("cut", 0x4D42_4354, 2, MAX_CUT_BYTES);
 
     /// Earlier releases would restore stale partitions with open transactions, and with groups beyond their ends.
-    private static final ObjectFormat CUT_WITH_STALE = new ObjectFormat("cut", 0x4D42_4354, 3, 32 << 20);
+    private static final ObjectFormat CUT_WITH_STALE = new ObjectFormat("cut", 0x4D42_4354, 3, MAX_CUT_BYTES);
 
     private static final ObjectFormat PAGE = new ObjectFormat("page of pieces", 0x4D42_5047, 1, 1 << 20);
 
@@ -159,7 +168,23 @@ public record BackupStore(ObjectStore objects) {
     }
 
     void write(String key, SavedCut cut, MoldauVersion level) throws StoreException {
-        cutFormat(level, cut.getStaleCount() > 0).put(objects, key, cut.toByteArray());
+        ObjectFormat format = cutFormat(level, cut.getStaleCount() > 0);
+        if (!format.fits(cut.getSerializedSize())) {
+            throw new StoreException(
+                    Kind.MISCONFIGURED,
+                    "The description of a cut with " + cut.getChainsCount() + " partitions and "
+                            + cut.getRecordsCount() + " ACLs, users, quotas and settings would have "
+                            + cut.getSerializedSize() + " bytes; the limit is " + MAX_CUT_BYTES
+                            + ". Leave topics out with"
+                            + " 'moldau configs set topic TOPIC moldau.backup.exclude=true', or delete some.");
+        }
+        format.put(objects, key, cut.toByteArray());
+    }
+
+    /// How many pieces each chain may list in the cut itself, so that these entries take at most half of it. The
+    /// earlier ones move to pages.
+    public static int maxListedPieces(int partitions) {
+        return Math.clamp(MAX_CUT_BYTES / 2 / PIECE_BYTES / Math.max(1, partitions), 1, PAGE_PIECES);
     }
 
     private static ObjectFormat cutFormat(MoldauVersion level, boolean hasStale) {

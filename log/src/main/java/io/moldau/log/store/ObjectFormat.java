@@ -15,8 +15,12 @@ public record ObjectFormat(String name, int magic, int version, int maxBytes) {
     private static final int HEADER_BYTES = 6;
     private static final int FRAME_BYTES = HEADER_BYTES + 4;
 
+    public boolean fits(int bodyBytes) {
+        return bodyBytes <= maxBytes - FRAME_BYTES;
+    }
+
     public void put(ObjectStore store, String key, byte[] body) throws StoreException {
-        if (body.length > maxBytes - FRAME_BYTES) {
+        if (!fits(body.length)) {
             throw new StoreException(
                     Kind.SOURCE,
                     "The " + name + " '" + key + "' would have " + body.length + " bytes; the limit is " + maxBytes

@@ -33,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,6 +78,7 @@ public final class BackupRun {
     private String problem;
 
     private boolean cutHasGap;
+    private int partitionCount;
     private int retakes;
     private boolean begun;
     private int attempts;
@@ -240,6 +242,10 @@ public final class BackupRun {
 
     private CompletableFuture<Void> confirm(CutAttempt cut, List<Target> taken) {
         targets = taken;
+        List<Target> included = cut.scope.partitions();
+        partitionCount = included.size();
+        // Otherwise the exclusion of topics would not make the checkpoint smaller.
+        chains.keySet().retainAll(included.stream().map(Target::key).collect(Collectors.toSet()));
         cutHasGap = false;
         cutMs = context.nowMs();
         return report(true).thenAccept(response -> {
@@ -527,6 +533,10 @@ public final class BackupRun {
 
     int pieceBytes() {
         return Math.clamp(context.memory().limit() / 2, 16 << 10, 8 << 20);
+    }
+
+    int maxListedPieces() {
+        return BackupStore.maxListedPieces(partitionCount);
     }
 
     String newName(long offset) {

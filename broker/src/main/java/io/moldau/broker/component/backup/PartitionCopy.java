@@ -37,7 +37,6 @@ final class PartitionCopy {
     private static final int MAX_EMPTY_FETCHES = 120;
     private static final int MAX_CORRUPT_FETCHES = 15;
     private static final long CORRUPT_RETRY_MS = 1_000;
-    private static final int PAGE_PIECES = 32;
 
     /// A compacted chain may exceed twice its log by this much before it is copied again.
     private static final long SLACK_BYTES = 16 << 20;
@@ -171,6 +170,10 @@ final class PartitionCopy {
             upload();
         }
         if (done) {
+            // The cluster has more partitions than when these were listed.
+            if (chain.getNewest().getPiecesCount() > run.maxListedPieces()) {
+                writePage();
+            }
             chain.setCompleteMs(hasGap() ? 0 : cutMs);
             return Steps.END;
         }
@@ -358,14 +361,18 @@ final class PartitionCopy {
         return Math.abs(context.nowMs() - chain.getCompleteMs()) >= keptMs / 2;
     }
 
+    private void writePage() throws StoreException {
+        var page = SavedRange.newBuilder()
+                .setName(run.newName(chain.getEndOffset()) + BackupStore.PAGE_SUFFIX)
+                .setEndOffset(chain.getEndOffset());
+        context.store().writePage(prefix + page.getName(), chain.getNewest());
+        chain.setNewest(SavedPage.newBuilder().setOlder(page));
+    }
+
     private void upload() throws StoreException {
         BackupStore store = context.store();
-        if (chain.getNewest().getPiecesCount() >= PAGE_PIECES) {
-            var page = SavedRange.newBuilder()
-                    .setName(run.newName(chain.getEndOffset()) + BackupStore.PAGE_SUFFIX)
-                    .setEndOffset(chain.getEndOffset());
-            store.writePage(prefix + page.getName(), chain.getNewest());
-            chain.setNewest(SavedPage.newBuilder().setOlder(page));
+        if (chain.getNewest().getPiecesCount() >= run.maxListedPieces()) {
+            writePage();
         }
         long base = chain.getEndOffset();
         var piece = SavedRange.newBuilder()

@@ -110,6 +110,36 @@ class LoadingBackupIT {
         }
     }
 
+    /// With 20,000 partitions, a chain lists 13 pieces.
+    @Test
+    @RunsIn(Part.BACKUP)
+    void theChainsOfAClusterThatHasGrownMoveTheirPiecesToPages() throws Exception {
+        try (Node _ = start("original", NodeServices.real());
+                var producer = new KafkaProducer<>(
+                        Map.<String, Object>of("bootstrap.servers", servers),
+                        new StringSerializer(),
+                        new StringSerializer())) {
+            for (int i = 0; i < 13; i++) {
+                producer.send(new ProducerRecord<>("orders", 0, "key", "value")).get();
+                moldau("backup create").succeeded();
+            }
+            for (int i = 0; i < 4; i++) {
+                moldau("topics create wide-" + i + " --partitions 5000").succeeded();
+            }
+            moldau("backup create").succeeded();
+        }
+
+        try (Stream<Path> files = Files.walk(folder.resolve("backups"))) {
+            assertThat(files.filter(it -> it.toString().endsWith(".page"))).hasSize(1);
+        }
+        Ran.command("backup", "prune", "--keep-days", "0", "--url", "file:" + folder.resolve("backups"))
+                .succeeded();
+        try (Node _ = start("restored", NodeServices.real())) {
+            moldau("backup restore --exclude wide-0 --exclude wide-1 --exclude wide-2 --exclude wide-3");
+            awaitRestore();
+        }
+    }
+
     private void awaitRestore() throws Exception {
         Await.until(
                 "the restore is open",
