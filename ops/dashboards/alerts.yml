@@ -419,6 +419,15 @@ groups:
           summary: "{{ $labels.instance }} has no memory for new transactional ids"
           description: "New transactional producers cannot start. `moldau doctor` names the sizes and the remedy."
           runbook_url: "ops/docs/operations.md#moldautransactionalidsrefused"
+      - alert: MoldauGroupStateRefused
+        expr: "moldau_hazards{kind=\"group_state_refused\"} > 0"
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has no memory for new groups or offsets"
+          description: "New consumers cannot join or commit. `moldau doctor` names the sizes and the remedy."
+          runbook_url: "ops/docs/operations.md#moldaugroupstaterefused"
       - alert: MoldauQueueStalled
         expr: "moldau_hazards{kind=\"queue_stalled\"} > 0"
         for: 5m

@@ -934,6 +934,28 @@ tests:
               description: "New transactional producers cannot start. `moldau doctor` names the sizes and the remedy."
               runbook_url: "ops/docs/operations.md#moldautransactionalidsrefused"
   - interval: 30s
+    name: MoldauGroupStateRefused
+    input_series:
+      - series: "moldau_hazards{kind=\"group_state_refused\",instance=\"a:9644\"}"
+        values: "0x4 1x20"
+      - series: "moldau_hazards{kind=\"group_state_refused\",instance=\"b:9644\"}"
+        values: "0x24"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauGroupStateRefused
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauGroupStateRefused
+        exp_alerts:
+          - exp_labels:
+              severity: "critical"
+              kind: "group_state_refused"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 has no memory for new groups or offsets"
+              description: "New consumers cannot join or commit. `moldau doctor` names the sizes and the remedy."
+              runbook_url: "ops/docs/operations.md#moldaugroupstaterefused"
+  - interval: 30s
     name: MoldauQueueStalled
     input_series:
       - series: "moldau_hazards{kind=\"queue_stalled\",instance=\"a:9644\"}"

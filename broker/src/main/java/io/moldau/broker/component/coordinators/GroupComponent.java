@@ -30,6 +30,8 @@ import io.moldau.wire.record.Compression;
 
 /// The coordinator of groups of all protocols, and of their offsets.
 public final class GroupComponent implements Component {
+    private static final long MEMORY_CHECK_MS = 2_000;
+
     private final NodeContext node;
     private final CoordinatorBase base;
     private final GroupCoordinator groups;
@@ -98,6 +100,12 @@ public final class GroupComponent implements Component {
         ShareGroupApis.register(routes, shareGroups, shareGroupLags);
         StreamsApis.register(
                 routes, groups, base.topics(), node.config().get(MoldauKeys.TOPOLOGY_DESCRIPTIONS_MAX_BYTES) > 0);
+    }
+
+    @Override
+    public void start() {
+        var hazards = new GroupMemoryHazards(node.platform().memory(), node.hazards());
+        node.tasks().every(MEMORY_CHECK_MS, "check of the memory for groups", hazards::check);
     }
 
     @Override

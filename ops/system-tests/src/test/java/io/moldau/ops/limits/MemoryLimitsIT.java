@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.api.data.RawClient;
 import io.moldau.common.Errors;
+import io.moldau.ops.node.NodeProcess;
 import io.moldau.testing.LiveFiles;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
@@ -13,6 +14,7 @@ import io.moldau.wire.message.ApiVersionsResponseData;
 import io.moldau.wire.message.DescribeConfigsRequestData;
 import io.moldau.wire.message.DescribeConfigsResponseData;
 import io.moldau.wire.message.FetchResponseData;
+import io.moldau.wire.message.OffsetCommitResponseData;
 import io.moldau.wire.message.ProduceRequestData;
 import io.moldau.wire.message.ProduceResponseData;
 import io.moldau.wire.protocol.ApiKey;
@@ -41,6 +43,8 @@ class MemoryLimitsIT {
 
     @TempDir
     Path folder;
+
+    private String admin = "";
 
     /// Where a growth stands.
     private static final class Progress {
@@ -89,9 +93,51 @@ class MemoryLimitsIT {
         }
     }
 
+    private StrainedNode startWithAdminListener(String heap) {
+        admin = "http://127.0.0.1:" + NodeProcess.freePort();
+        return new StrainedNode(Map.of("MOLDAU_HEAP", heap), folder, "admin.listener=" + admin);
+    }
+
+    private String doctor(StrainedNode node) throws IOException, InterruptedException {
+        return node.command("doctor", "--node", admin).output().replaceAll("\\s+", " ");
+    }
+
+    private static boolean commitLarge(RawClient client, String group) {
+        var commit = Growth.commit(group, Growth.PARTITIONS_OF_TOPIC);
+        commit.topics().getFirst().partitions().forEach(it -> it.setCommittedMetadata("m".repeat(2_000)));
+        return Growth.committed(client.call(ApiKey.OFFSET_COMMIT, 8, commit, OffsetCommitResponseData.class)) > 0;
+    }
+
     @Test
-    void offsetsThatDoNotFitASmallerHeapCostOnlyTheirCoordinators() {
-        try (var node = new StrainedNode(Map.of("MOLDAU_HEAP", "512m"), folder)) {
+    void doctorNamesRefusedGroupsAndOffsetsWithRemediesThatWork() throws Exception {
+        try (var node = startWithAdminListener("64m")) {
+            var offsets = new Progress();
+            try (var client = node.connect()) {
+                // Few groups, since doctor describes each idle one.
+                int groups = 0;
+                while (commitLarge(client, "large-" + groups)) {
+                    groups++;
+                }
+                offsets.untilRefused(Growth.OFFSETS, client);
+                StrainedNode.await("the hazard", () -> doctor(node).contains("memory for committed offsets is full"));
+
+                node.command("groups", "delete", "large-0", "large-1").succeeded();
+                assertThat(offsets.step(Growth.OFFSETS, client)).isTrue();
+                StrainedNode.await("its end", () -> !doctor(node).contains("is full"));
+
+                new Progress().untilRefused(Growth.CONSUMER_GROUPS, client);
+                StrainedNode.await("the hazard", () -> doctor(node).contains("memory for groups is full"));
+            }
+
+            node.restartWithHeap("128m");
+            node.serveQuietClient();
+            assertThat(doctor(node)).doesNotContain("is full");
+        }
+    }
+
+    @Test
+    void offsetsThatDoNotFitASmallerHeapCostOnlyTheirCoordinators() throws Exception {
+        try (var node = startWithAdminListener("512m")) {
             try (var client = node.connect()) {
                 new Progress().untilRefused(Growth.OFFSETS, client);
             }
@@ -99,6 +145,7 @@ class MemoryLimitsIT {
             node.restartWithHeap("64m");
             StrainedNode.await("the remedy", () -> node.output().contains("with a larger MOLDAU_HEAP"));
             assertThat(node.output()).doesNotContain("OutOfMemoryError").contains("kind=coordinator_load_failed");
+            assertThat(doctor(node)).contains("the heap is nearly full", "with a larger MOLDAU_HEAP");
             try (var client = node.connect()) {
                 Growth.fill(client, Growth.TOPIC, Growth.PARTITIONS_OF_TOPIC);
             }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.api.data.RawClient;
 import io.moldau.ops.node.NodeProcess;
+import io.moldau.ops.node.Ran;
 import io.moldau.testing.Await;
 import io.moldau.testing.Condition;
 import io.moldau.wire.message.FindCoordinatorRequestData;
@@ -60,6 +61,13 @@ final class StrainedNode implements AutoCloseable {
         String bootstrap = process.bootstrap();
         return new RawClient(new InetSocketAddress(
                 InetAddress.getLoopbackAddress(), Integer.parseInt(bootstrap.substring(bootstrap.indexOf(':') + 1))));
+    }
+
+    /// Runs a command against this node.
+    Ran command(String... words) throws IOException, InterruptedException {
+        var all = new ArrayList<>(List.of(words));
+        all.addAll(List.of("-b", process.bootstrap()));
+        return Ran.command(all.toArray(String[]::new));
     }
 
     /// With ids that fall on every shard, so that all of them have loaded afterwards.

@@ -67,7 +67,9 @@ public enum Hazard {
     /// The last backup failed, or the cluster lacks a backup that it should have.
     BACKUP_STALLED(false),
     /// A controller that is meant to vote does not become a voter, or does not catch up with the leader.
-    VOTER_NOT_JOINED(true);
+    VOTER_NOT_JOINED(true),
+    /// The memory for groups or committed offsets is full, so new ones are refused.
+    GROUP_STATE_REFUSED(false);
 
     /// A node describes each raised hazard as a read-only broker setting, `moldau.hazard.KIND.N`, so that a client
     /// finds the hazards of all brokers without knowing their admin listeners.
