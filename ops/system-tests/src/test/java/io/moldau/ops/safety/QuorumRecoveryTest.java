@@ -187,11 +187,12 @@ class QuorumRecoveryTest {
     void aVoterThatWasConvertedToARehearsalByMistakeEnds() throws Exception {
         Path data = folder.resolve("second");
         String bootstrap = "controller.quorum.bootstrap.servers";
+        String founder = Objects.requireNonNull(controllers.get(1));
         try (TestNode first = controller(1, folder.resolve("first"))) {
-            try (TestNode second = controller(2, data, bootstrap, controllers.get(1))) {
+            try (TestNode second = controller(2, data, bootstrap, founder)) {
                 Await.whileTrue(() ->
                         second.node().metadata().image().cluster().controllers().size() < 2);
-                succeed("quorum add 2 -B " + controllers.get(1));
+                succeed("quorum add 2 -B " + founder);
             }
             succeed("quorum recover --rehearsal --confirm --data " + data);
 
@@ -206,7 +207,7 @@ class QuorumRecoveryTest {
                     "listeners",
                     "CONTROLLER://" + controllers.get(2),
                     bootstrap,
-                    controllers.get(1)));
+                    founder));
             try (Node _ = Node.start(config, NodeServices.real().withFaults(faults))) {
                 Await.whileTrue(() -> faults.faults().isEmpty());
             }
