@@ -41,7 +41,7 @@ class QueueTierTest {
 
     @Test
     void delayedJobsDownloadTheLogAtMostTwiceMore() throws Exception {
-        assertDownloads(300, 4);
+        assertDownloads(300, 4, 10_000);
     }
 
     /// The share coordinator is down until the new leader's local log, and so its epochs, begin after the
@@ -106,15 +106,15 @@ class QueueTierTest {
         }
     }
 
-    /// These need their prefetch to end before they are due.
+    /// These need their prefetch to end before they are due, so their delay also covers a slow upload and join.
     @ParameterizedTest
     @ValueSource(ints = {1_500, 6_000})
     @RunsIn(Part.TIER)
     void soDoJobsThatShareTheirBatches(int count) throws Exception {
-        assertDownloads(count, 1);
+        assertDownloads(count, 1, 25_000);
     }
 
-    private void assertDownloads(int count, int others) throws Exception {
+    private void assertDownloads(int count, int others, long delayMs) throws Exception {
         try (var it = new QueueCluster(directory, 1)) {
             Node node = it.nodes.node(1);
             MemoryShare cache = node.memory().share(MemoryUse.TIER_CACHE);
@@ -124,7 +124,7 @@ class QueueTierTest {
                     List.of(1),
                     Map.of(HEADERS, "true", "remote.storage.enable", "true", "local.retention.bytes", "1"));
             it.begin(JOBS);
-            List<String> names = sendScattered(it, count, others);
+            List<String> names = sendScattered(it, count, others, delayMs);
             var log = Objects.requireNonNull(node.logDirs().get(new TopicPartition(JOBS, 0)));
             Await.until("local deletion", () -> log.view().localLogStartOffset() > count);
 
@@ -137,10 +137,10 @@ class QueueTierTest {
     }
 
     /// Each job is followed by so many records for another group.
-    private static List<String> sendScattered(QueueCluster it, int count, int others) {
+    private static List<String> sendScattered(QueueCluster it, int count, int others, long delayMs) {
         var names = new ArrayList<String>();
         var random = new Random(1);
-        long firstDueMs = System.currentTimeMillis() + 10_000;
+        long firstDueMs = System.currentTimeMillis() + delayMs;
         Map<String, Object> settings = Map.of("bootstrap.servers", it.nodes.bootstrapServers());
         try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
             for (int i = 0; i < count; i++) {
