@@ -45,10 +45,6 @@ final class ParkingSurvey {
         return !candidates.isEmpty();
     }
 
-    boolean contains(int hash) {
-        return candidates.containsKey(hash);
-    }
-
     /// Chooses those of the keys that would free the most places. Too slow for each delivery.
     void begin(Collection<Integer> keys) {
         record Choice(int hash, long from, int places) {}

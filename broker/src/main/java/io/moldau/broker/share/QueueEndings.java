@@ -19,9 +19,6 @@ final class QueueEndings {
     private static final long SWEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /// Packed records that have expired stay packed while so many others wait for their end to be stored.
-    private static final int MAX_ENDING = WindowMemory.MIN_RECORDS;
-
     private final QueueWindow window;
     private final boolean lettersForExpired;
     private final ShareCounters counters;
@@ -105,29 +102,13 @@ final class QueueEndings {
 
     private void sweep(Now now) {
         nextSweepNanos = now.nanos() + SWEEP_NANOS;
-        unpackExpired(now);
-        earliestExpiryMs = window.packed().firstExpiryMs();
+        earliestExpiryMs = RecordFacts.NEVER;
         for (QueuedRecord record : window.byOffset().values()) {
             if (record.stage != Stage.LOCKED && record.stage != Stage.ENDING && record.facts.expiresMs() <= now.ms()) {
                 end(record);
             } else if (record.stage != Stage.ENDING) {
                 earliestExpiryMs = Math.min(earliestExpiryMs, record.facts.expiresMs());
             }
-        }
-    }
-
-    private void unpackExpired(Now now) {
-        QueuedRecord expired = window.packed().anyExpired(now.ms());
-        if (expired == null) {
-            return;
-        }
-        long ended = window.byOffset().values().stream()
-                .filter(it -> it.stage == Stage.ENDING)
-                .count();
-        long end = window.unpackedTotal() + MAX_ENDING - ended;
-        while (expired != null && window.unpackedTotal() < end) {
-            window.unpack(expired);
-            expired = window.packed().anyExpired(now.ms());
         }
     }
 

@@ -42,7 +42,7 @@ public record QueueFigures(
         long retrying = 0;
         long blocked = intake.parked().countRecords();
         long oldestMs = Math.min(nowMs, delays == null ? nowMs : delays.firstDueMs());
-        for (QueuedRecord record : window.withPacked()) {
+        for (QueuedRecord record : window.byOffset().values()) {
             long sinceMs = Math.max(record.facts.timestampMs(), record.facts.dueMs());
             oldestMs = sinceMs < 0 ? oldestMs : Math.min(oldestMs, sinceMs);
             if (record.stage == Stage.BLOCKED) {

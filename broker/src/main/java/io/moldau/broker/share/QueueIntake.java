@@ -29,12 +29,6 @@ final class QueueIntake {
 
     private static final int MAX_SCAN = 2_048;
 
-    /// So many retries may run even if packed records take all the memory, since only their end frees any.
-    private static final int MIN_RETRIES = 16;
-
-    /// A new record unpacks those of its key, for which no memory was reserved. A scan ends early beyond so many.
-    private static final int MAX_UNPACKED_BY_SCAN = 64;
-
     /// Between two searches of a full window for failing or slow keys.
     private static final long SEARCH_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
@@ -67,9 +61,6 @@ final class QueueIntake {
 
     /// The places that are counted for a scan whose records have not come yet.
     private int reserved;
-
-    /// Packed records have waited out their back-off and find no place.
-    private boolean owesRetries;
 
     private boolean closed;
     private @Nullable Now lastSearch;
@@ -149,9 +140,7 @@ final class QueueIntake {
             // Delayed and filtered records need no place in the window, and very short scans would pass them slowly.
             room = Math.max(room, MIN_UNFINISHED);
         }
-        return worthIt || (restoresOrder() && room > 0)
-                ? Math.clamp(owesRetries && !idle ? room / 2 : room, 0, MAX_SCAN)
-                : 0;
+        return worthIt || (restoresOrder() && room > 0) ? Math.clamp(room, 0, MAX_SCAN) : 0;
     }
 
     /// Counts the [#scanBudget] as used until [#endScan], so that queues which read at the same time do not all plan
@@ -208,10 +197,9 @@ final class QueueIntake {
     private int room(int most) {
         long capacity = Math.max(minUnfinished(), memory.capacityWithin(idle && !expiring ? 1 : 3) - parked.size());
         if (!idle && window.readyCount() == 0) {
-            capacity =
-                    Math.max(capacity, Math.min(window.places() + MIN_UNFINISHED, memory.capacity() - parked.size()));
+            capacity = Math.max(capacity, Math.min(window.size() + MIN_UNFINISHED, memory.capacity() - parked.size()));
         }
-        return (int) Math.min(most - window.size(), capacity - window.places());
+        return (int) (Math.min(most, capacity) - window.size());
     }
 
     private int minUnfinished() {
@@ -225,7 +213,6 @@ final class QueueIntake {
             return false;
         }
         int before = window.size();
-        long unpackedEnd = window.unpackedTotal() + MAX_UNPACKED_BY_SCAN;
         expiring = false;
         long end = scan.end();
         for (RecordFacts read : scan.records()) {
@@ -239,8 +226,7 @@ final class QueueIntake {
             expiring = record.expiresMs() <= now.ms() && !settings.deadLetterExpired();
             // Due records that go first may have filled the window.
             boolean inTurn = (delays != null && record.offset() < delays.storedEnd()) || hasItsTurn(record, now);
-            boolean mustFit = idle || window.unpackedTotal() > unpackedEnd;
-            if (!inTurn || window.size() >= MAX_UNFINISHED || (mustFit && room(MAX_UNFINISHED) <= 0)) {
+            if (!inTurn || window.size() >= MAX_UNFINISHED || (idle && room(MAX_UNFINISHED) <= 0)) {
                 end = record.offset();
                 break;
             }
@@ -491,10 +477,7 @@ final class QueueIntake {
             return;
         }
         waiting.takeReopened().forEach(it -> admit(it.facts(), true, it.deliveries(), now.nanos()));
-        long unpacked = window.unpackedTotal();
-        for (int room = dueBudget();
-                room > window.unpackedTotal() - unpacked && waiting.firstDueMs() <= now.ms();
-                room--) {
+        for (int room = dueBudget(); room > 0 && waiting.firstDueMs() <= now.ms(); room--) {
             admit(waiting.removeFirst(), true, 0, now.nanos());
         }
         // The clock may have gone back.
@@ -516,8 +499,11 @@ final class QueueIntake {
 
     /// Each due record in the window is part of every write, so they enter only as consumers need them.
     private int dueBudget() {
-        int wanted = READ_AHEAD - Math.min(window.readyCount(), window.delayedCount());
-        return Math.min(wanted, Math.max(room(MAX_UNFINISHED), minUnfinished() - window.delayedCount()));
+        int wanted = READ_AHEAD - Math.min(window.readyCount(), window.delayed().size());
+        return Math.min(
+                wanted,
+                Math.max(
+                        room(MAX_UNFINISHED), minUnfinished() - window.delayed().size()));
     }
 
     /// To be called as soon as the last waiting record is finished, or the next record with a due time would keep the
@@ -529,39 +515,12 @@ final class QueueIntake {
                 || settings.headers()
                 || !delays.isEmpty()
                 || !parked.isEmpty()
-                || window.delayedCount() > 0
+                || !window.delayed().isEmpty()
                 || position < delays.storedEnd()) {
             return false;
         }
         delays = null;
         return true;
-    }
-
-    // --- packed records ---
-
-    /// Unpacks those whose back-off has ended, as far as there is a place for them.
-    void unpackRetries(Now now) {
-        QueuedRecord retry = window.packed().firstToRetry(now.nanos());
-        long end = window.unpackedTotal() + (retry == null ? 0 : retryBudget());
-        while (retry != null && window.unpackedTotal() < end) {
-            window.unpack(retry);
-            retry = window.packed().firstToRetry(now.nanos());
-        }
-        owesRetries = retry != null;
-    }
-
-    /// How long until [#unpackRetries] has something to do; [Long#MAX_VALUE] for never.
-    long nanosUntilRetry(Now now) {
-        long wait = window.packed().nanosUntilRetry(now.nanos());
-        return wait > 0 || retryBudget() > 0 ? wait : now.nanosUntil(Long.MAX_VALUE);
-    }
-
-    /// Retries may borrow although other records are ready, or a backlog would always get the places first.
-    private long retryBudget() {
-        long free = (idle ? memory.capacityWithin(1) : memory.capacity()) - parked.size() - reserved - window.places();
-        return Math.max(
-                Math.min(free, READ_AHEAD - window.readyCount()),
-                idle ? 0 : MIN_RETRIES - window.readyCount() - window.locked().size());
     }
 
     // --- the log and memory ---
@@ -599,19 +558,16 @@ final class QueueIntake {
     long reclaimableBytes() {
         // A reload restarts back-offs. If it did so repeatedly, workers that run only at times might never get these.
         if (settings.backoff().firstMs() > 0
-                && window.withPacked().stream().anyMatch(QueuedRecord::awaitsRetrySinceLoad)) {
+                && window.byOffset().values().stream().anyMatch(QueuedRecord::awaitsRetrySinceLoad)) {
             return 0;
         }
-        return (long) Math.max(0, window.places() - window.delayedCount() - MIN_IDLE_UNFINISHED)
+        return (long) Math.max(0, window.size() - window.delayed().size() - MIN_IDLE_UNFINISHED)
                 * WindowMemory.RECORD_BYTES;
     }
 
-    /// After the window has changed. Packs it while memory is short. A parked key counts as one record.
+    /// After the window has changed its size. A parked key counts as one record.
     void countMemory() {
-        if (!closed && memory.isShort()) {
-            window.pack(key -> parked.contains(key) || survey.contains(key));
-        }
-        memory.count(closed ? 0 : window.places() + parked.size() + reserved);
+        memory.count(closed ? 0 : window.size() + parked.size() + reserved);
     }
 
     void close() {

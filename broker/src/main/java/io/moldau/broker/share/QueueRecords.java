@@ -139,7 +139,6 @@ final class QueueRecords implements RecordLedger {
     ///
     /// @return the change that ends them; null if there is none
     Verdict.@Nullable Accepted tick(UnlockTerms terms, Now now) {
-        intake.unpackRetries(now);
         for (QueuedRecord held = window.firstHeld();
                 held != null && held.notBeforeNanos - now.nanos() <= 0;
                 held = window.firstHeld()) {
@@ -156,7 +155,6 @@ final class QueueRecords implements RecordLedger {
     long nanosUntilTick(Now now) {
         QueuedRecord held = window.firstHeld();
         long wait = held == null ? Long.MAX_VALUE : held.notBeforeNanos - now.nanos();
-        wait = Math.min(wait, intake.nanosUntilRetry(now));
         return Math.max(0, Math.min(wait, Math.min(intake.nanosUntilDue(now), endings.nanosUntilTick(now))));
     }
 
@@ -167,7 +165,7 @@ final class QueueRecords implements RecordLedger {
     }
 
     boolean isUnfinished(long offset) {
-        return !window.withPacked(offset, offset).isEmpty();
+        return window.byOffset().containsKey(offset);
     }
 
     /// Locks ready records.
@@ -399,11 +397,6 @@ final class QueueRecords implements RecordLedger {
         }
         logStart = newLogStart;
         endings.forgetBelow(logStart);
-        for (long first = window.packed().firstOffset();
-                first < logStart;
-                first = window.packed().firstOffset()) {
-            window.unpack(window.packed().between(first, first).getFirst());
-        }
         for (QueuedRecord record :
                 List.copyOf(window.byOffset().headMap(logStart).values())) {
             if (record.next == null) {

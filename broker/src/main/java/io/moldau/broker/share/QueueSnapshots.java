@@ -45,7 +45,6 @@ final class QueueSnapshots {
         DelayedRecords delays = intake.delays();
         long start = Math.min(intake.position(), delays == null ? Long.MAX_VALUE : delays.lowestOffset());
         start = Math.min(start, intake.parked().lowestOffset());
-        start = Math.min(start, window.packed().firstOffset());
         for (QueuedRecord record : window.byOffset().headMap(start).values()) {
             if (!record.finishing) {
                 return record.offset();
@@ -82,7 +81,7 @@ final class QueueSnapshots {
 
     private QueueState.Parked parked() {
         var unfinished = new ArrayList<RecordRun>();
-        for (QueuedRecord record : window.withPacked()) {
+        for (QueuedRecord record : window.byOffset().values()) {
             if (!record.delayed && !record.finishing) {
                 addAvailable(record, unfinished);
             }
@@ -97,7 +96,7 @@ final class QueueSnapshots {
         for (Span span : changed) {
             long first = Math.max(span.first(), start);
             long last = Math.min(span.last(), scannedFrom - 1);
-            if (first <= last && !window.withPacked(first, last).stream().allMatch(it -> it.delayed)) {
+            if (first <= last && !window.between(first, last).stream().allMatch(it -> it.delayed)) {
                 addRuns(first, last, runs);
             }
         }
@@ -110,7 +109,7 @@ final class QueueSnapshots {
     /// Records with a due time are finished as far as Kafka's state is concerned.
     private void addRuns(long first, long last, List<RecordRun> runs) {
         long from = first;
-        for (QueuedRecord record : window.withPacked(first, last)) {
+        for (QueuedRecord record : window.between(first, last)) {
             if (record.delayed || record.finishing) {
                 continue;
             }

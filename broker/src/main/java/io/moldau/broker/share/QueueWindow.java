@@ -12,18 +12,11 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// The unfinished records of a work queue that have been read from the log and are not waiting in a [DueIndex], by
 /// offset, by stage and by key. Pure; owned by [QueueRecords].
-///
-/// Some may be among the [PackedRecords]. They have no identity there and cannot change, so the methods that return
-/// records for a change, or look at one key, leave them out.
 final class QueueWindow {
-
-    /// A key is unpacked as a whole for each retry. One with more records can be parked.
-    private static final int MAX_PACKED_OF_KEY = 8;
 
     private final TreeMap<Long, QueuedRecord> all = new TreeMap<>();
     private final Set<QueuedRecord> delayed = new LinkedHashSet<>();
@@ -33,20 +26,9 @@ final class QueueWindow {
             ? Long.signum(one.notBeforeNanos - other.notBeforeNanos)
             : Long.compare(one.offset(), other.offset()));
     private final Map<Integer, QueuedRecord> lastOfKey = new HashMap<>();
-    private final PackedRecords packed = new PackedRecords();
-    private boolean heldSincePacking;
-    private long unpackedTotal;
 
     /// @return whether no earlier record has its key. It is blocked until its stage is changed
     boolean add(QueuedRecord record) {
-        int key = record.facts.key();
-        if (key != 0 && packed.size() > 0 && !lastOfKey.containsKey(key)) {
-            restore(packed.removeKey(key));
-        }
-        return link(record);
-    }
-
-    private boolean link(QueuedRecord record) {
         all.put(record.offset(), record);
         if (record.delayed) {
             delayed.add(record);
@@ -97,7 +79,6 @@ final class QueueWindow {
         move(record, Stage.HELD);
         record.notBeforeNanos = untilNanos;
         held.add(record);
-        heldSincePacking = true;
     }
 
     void lock(QueuedRecord record, Lock lock) {
@@ -121,80 +102,6 @@ final class QueueWindow {
         record.stage = to;
     }
 
-    /// Packs the records that wait for a retry, each with those behind it.
-    ///
-    /// @param keepsKey whether the records of a key must not be packed
-    void pack(IntPredicate keepsKey) {
-        if (!heldSincePacking) {
-            return;
-        }
-        heldSincePacking = false;
-        var records = new ArrayList<QueuedRecord>();
-        for (QueuedRecord first : held) {
-            if (isPackable(first) && !keepsKey.test(first.facts.key())) {
-                for (QueuedRecord it = first; it != null; it = it.laterOfKey) {
-                    records.add(it);
-                }
-            }
-        }
-        records.sort(PackedRecords.BY_OFFSET);
-        packed.addAll(records);
-        records.forEach(this::remove);
-    }
-
-    private static boolean isPackable(QueuedRecord first) {
-        int count = 1;
-        for (QueuedRecord it = first; it.laterOfKey != null; it = it.laterOfKey) {
-            QueuedRecord later = it.laterOfKey;
-            if (++count > MAX_PACKED_OF_KEY || later.stage != Stage.BLOCKED || later.offset() < it.offset()) {
-                return false;
-            }
-        }
-        return first.earlierOfKey == null && first.isRetried();
-    }
-
-    /// Also unpacks the other records of its key.
-    ///
-    /// @param copy from [#packed]
-    void unpack(QueuedRecord copy) {
-        restore(packed.removeWithKey(copy));
-    }
-
-    private void restore(List<QueuedRecord> records) {
-        unpackedTotal += records.size();
-        for (QueuedRecord record : records) {
-            link(record);
-            if (record.stage == Stage.HELD) {
-                hold(record, record.notBeforeNanos);
-            }
-        }
-    }
-
-    /// Not to be changed.
-    PackedRecords packed() {
-        return packed;
-    }
-
-    /// How many records have been unpacked so far.
-    long unpackedTotal() {
-        return unpackedTotal;
-    }
-
-    /// With both ends, in the order of offsets, and with copies of the packed ones. Not to be changed.
-    Collection<QueuedRecord> withPacked(long first, long last) {
-        if (packed.size() == 0) {
-            return between(first, last);
-        }
-        List<QueuedRecord> records = packed.between(first, last);
-        records.addAll(between(first, last));
-        records.sort(PackedRecords.BY_OFFSET);
-        return records;
-    }
-
-    Collection<QueuedRecord> withPacked() {
-        return withPacked(0, Long.MAX_VALUE);
-    }
-
     /// Not to be changed.
     NavigableMap<Long, QueuedRecord> byOffset() {
         return all;
@@ -205,15 +112,9 @@ final class QueueWindow {
         return all.subMap(first, true, last, true).values();
     }
 
-    /// With copies of the packed ones. Not to be changed.
+    /// Not to be changed.
     Collection<QueuedRecord> delayed() {
-        return packed.delayedCount() == 0
-                ? delayed
-                : withPacked().stream().filter(it -> it.delayed).toList();
-    }
-
-    int delayedCount() {
-        return delayed.size() + packed.delayedCount();
+        return delayed;
     }
 
     /// Not to be changed.
@@ -222,17 +123,12 @@ final class QueueWindow {
     }
 
     int size() {
-        return all.size() + packed.size();
-    }
-
-    /// Its memory, in records that are not packed.
-    int places() {
-        return all.size() + (int) Math.ceilDiv(packed.bytes(), WindowMemory.RECORD_BYTES);
+        return all.size();
     }
 
     /// The records that are retried, and those behind them with their keys. Too slow for each delivery.
     int countFailing() {
-        int count = packed.size();
+        int count = 0;
         for (QueuedRecord first : all.values()) {
             if (first.earlierOfKey == null && first.isRetried()) {
                 for (QueuedRecord record = first; record != null; record = record.laterOfKey) {

@@ -22,7 +22,7 @@ final class QueuedRecord {
     /// Whether its state is stored with the [DelayedRecords].
     final boolean delayed;
 
-    final int loadedDeliveries;
+    private final int loadedDeliveries;
 
     Stage stage = Stage.BLOCKED;
     int deliveries;

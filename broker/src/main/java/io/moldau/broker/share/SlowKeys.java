@@ -38,14 +38,14 @@ final class SlowKeys {
     ///
     /// @return the keys that have missed their goals; none between two samples
     List<Integer> sample(long nowNanos) {
-        if (window.readyCount() * WINDOW_PARTS >= window.places()
+        if (window.readyCount() * WINDOW_PARTS >= window.size()
                 || (!goals.isEmpty() && nowNanos - sampledNanos < SAMPLE_NANOS)) {
             return List.of();
         }
         var slow = new ArrayList<Integer>();
         var next = new HashMap<Integer, Long>();
-        int least = Math.max(window.places() / STARVED_WINDOW_PARTS, 2 * ParkedKeys.MIN_PORTION + 1);
-        int large = Math.max(window.places() / WINDOW_PARTS, ParkedKeys.MAX_PORTION + 1);
+        int least = Math.max(window.size() / STARVED_WINDOW_PARTS, 2 * ParkedKeys.MIN_PORTION + 1);
+        int large = Math.max(window.size() / WINDOW_PARTS, ParkedKeys.MAX_PORTION + 1);
         for (int key : window.keysWithAtLeast(least)) {
             List<QueuedRecord> backlog = window.ofKey(key);
             if ((window.readyCount() == 0 || backlog.size() >= large)

@@ -25,11 +25,6 @@ final class WindowMemory {
         this.reserve = reserve;
     }
 
-    /// Whether over half of the share is used.
-    boolean isShort() {
-        return share.used() > share.limit() / 2;
-    }
-
     /// How large the window may be if no more than so many quarters of the share are to be used.
     long capacityWithin(int quarters) {
         return inShare + (share.limit() / 4 * quarters - share.used()) / RECORD_BYTES + borrowed;

@@ -282,12 +282,7 @@ class ParkedKeysTest {
 
     @Seeds(count = 60)
     void everyJobEndsOnceAndInItsTurnThroughLoadsAndShortMemory(long seed) {
-        new Run(seed, 0).check();
-    }
-
-    @Seeds(count = 30)
-    void soDoesEveryJobWhileTheRetriesOfOtherKeysArePacked(long seed) {
-        new Run(seed, 60).check();
+        new Run(seed).check();
     }
 
     /// Three hot keys fail and recover, among healthy keys, delays, expiry and rejections.
@@ -299,9 +294,6 @@ class ParkedKeysTest {
         private final int delayedPercent;
         private final int expiringPercent;
 
-        /// Of the deliveries of healthy keys.
-        private final int releasedPercent;
-
         /// Whether due times follow the order of the log, so that any failing key can be parked.
         private final boolean oneDelay;
 
@@ -312,8 +304,7 @@ class ParkedKeysTest {
         private boolean wasUnordered;
         private int mostParked;
 
-        Run(long seed, int releasedPercent) {
-            this.releasedPercent = releasedPercent;
+        Run(long seed) {
             random = new Random(seed);
             random.nextLong();
             queue = new ModelQueue(ORDERED, 400, random.nextInt(4) == 0 ? DueIndex.CHUNK_BYTES : PLENTY);
@@ -405,7 +396,7 @@ class ParkedKeysTest {
 
         private byte process(RecordFacts job) {
             boolean fails = failing.get(job.key());
-            if (fails ? random.nextInt(20) > 0 : releasedPercent > 0 && random.nextInt(100) < releasedPercent) {
+            if (fails && random.nextInt(20) > 0) {
                 return Acknowledgement.RELEASE;
             }
             ended.set((int) job.offset());

@@ -457,7 +457,7 @@ class QueueRecordsTest {
     ///
     /// @param fails whether the records are released; otherwise they stay locked
     private QueueRecords fill(QueueRecords queue, boolean fails) {
-        for (int step = 0; step < 200; step++) {
+        for (int step = 0; step < 100; step++) {
             List<Long> offsets = fetch(queue);
             acknowledge(queue, fails ? offsets : List.of(), Acknowledgement.RELEASE);
         }
@@ -510,7 +510,7 @@ class QueueRecordsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 100, 0, -1", "1, 100, 1, -1", "1, 100, 0, 0", "8, 6, 0, -1", "8, 3, 1, -1", "8, 6, 0, 0"})
+    @CsvSource({"1, 100, 0, -1", "1, 100, 1, -1", "1, 100, 0, 0", "8, 3, 0, -1", "8, 3, 1, -1", "8, 3, 0, 0"})
     void groupsThatFillTheShareWithWaitingRecordsDoNotStopAnother(int groups, int partitions, int key, long dueMs)
             throws IOException {
         useSmallHeap();
@@ -535,43 +535,11 @@ class QueueRecordsTest {
         assertThat(List.of(windows.used(), reserveMemory.used())).containsOnly(0L);
     }
 
-    @ParameterizedTest
-    @CsvSource({"1000, 0, -1", "1000, 0, 0", "800, 1, -1", "800, 4, -1", "800, 4, 0"})
-    void stuckPartitionsDoNotStopAnotherOfTheirGroup(int waiting, int perKey, long dueMs) throws IOException {
-        useSmallHeap();
-        var all = new ArrayList<QueueRecords>();
-        for (int i = 0; i < 8; i++) {
-            all.add(failInNewPartition("g", 10_000, 1, dueMs));
-        }
-        assertThat(windows.fits(WindowMemory.RECORD_BYTES)).isFalse();
-        assertThat(reserve.availableBytes("g")).isLessThan(WindowMemory.RECORD_BYTES);
-        long before = windows.used();
-
-        QueueRecords queue = failInNewPartition("g", 0, 0, dueMs);
-        all.add(queue);
-        for (int i = 0; i < waiting; i++) {
-            append(perKey == 0 ? 0 : 1 + i % (waiting / perKey), dueMs, RecordFacts.NEVER);
-        }
-        fill(queue, true);
-        for (int i = 0; i < 1_000; i++) {
-            append(0, dueMs, RecordFacts.NEVER);
-        }
-
-        assertThat(drain(queue)).hasSize(1_000);
-        assertThat(windows.used() - before).isLessThanOrEqualTo(WindowMemory.MIN_RECORDS * WindowMemory.RECORD_BYTES);
-        nowMs = 100;
-        var retried = new ArrayList<>(drain(queue));
-        retried.addAll(drain(queue));
-        assertThat(retried).hasSize(waiting).doesNotHaveDuplicates();
-        all.forEach(QueueRecords::close);
-        assertThat(List.of(windows.used(), reserveMemory.used())).containsOnly(0L);
-    }
-
     @Test
     void aLoanIsReturnedWhenTheShareHasSpaceAgain() throws IOException {
         useSmallHeap();
         windows.reserve(windows.limit());
-        QueueRecords queue = failInNewPartition("g", 400, 1, -1);
+        QueueRecords queue = failInNewPartition("g", 400, 0, -1);
         assertThat(reserveMemory.used()).isPositive();
 
         windows.release(windows.limit());
