@@ -227,6 +227,8 @@ final class LogProducers {
                         environment.time().milliseconds(),
                         environment.producerIdExpirationMs().getAsInt());
         return highWatermark -> {
+            // Those of dropped segments are gone now, and the one at the new end must be written again.
+            offsets.retainAll(snapshotOffsets());
             states = replayed.finish();
             newestSnapshot = offsets.isEmpty() ? -1 : offsets.last();
             noteMissed();
