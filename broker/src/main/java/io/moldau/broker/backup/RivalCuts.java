@@ -2,6 +2,8 @@ package io.moldau.broker.backup;
 
 import io.moldau.log.store.StoreException;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -19,8 +21,41 @@ public record RivalCuts(CutName newest, List<CutName> others) {
     ///
     /// @param cuts of one source, newest first; not empty
     public static RivalCuts among(BackupStore store, List<CutName> cuts) throws StoreException {
-        List<CutName> others = new CutHistories(cuts).otherEnds();
-        return new RivalCuts(cuts.getFirst(), others.isEmpty() ? beforeLastFork(store, cuts) : others);
+        var others = new ArrayList<>(new CutHistories(cuts).otherEnds());
+        // An old overlap stays in the store, and must not hide a later rollback.
+        for (CutName forked : beforeLastFork(store, cuts)) {
+            if (!forked.sharesActivation(cuts.getFirst()) && others.stream().noneMatch(forked::sharesActivation)) {
+                others.add(forked);
+            }
+        }
+        others.sort(Comparator.comparingLong(CutName::timeMs).reversed());
+        return new RivalCuts(cuts.getFirst(), others);
+    }
+
+    /// The same for a restore to a point in time. Only later cuts may show that the chosen one is a copy's.
+    ///
+    /// @param cuts of its source, newest first
+    public static RivalCuts of(BackupStore store, CutName chosen, List<CutName> cuts) throws StoreException {
+        var upToChosen = new ArrayList<>(List.of(chosen));
+        cuts.stream()
+                .filter(cut -> cut.timeMs() <= chosen.timeMs() && !cut.equals(chosen))
+                .forEach(upToChosen::add);
+        RivalCuts earlier = among(store, upToChosen);
+        if (!earlier.isEmpty()
+                || upToChosen.size() >= cuts.size()
+                || !among(store, cuts).involves(chosen)) {
+            return earlier;
+        }
+        return new RivalCuts(
+                chosen,
+                upToChosen.stream()
+                        .filter(cut -> !cut.sharesActivation(chosen))
+                        .limit(1)
+                        .toList());
+    }
+
+    private boolean involves(CutName cut) {
+        return !isEmpty() && (newest.sharesActivation(cut) || others.stream().anyMatch(cut::sharesActivation));
     }
 
     /// If the original has stopped before its copy's first cut, the names look like a failover of the controller.

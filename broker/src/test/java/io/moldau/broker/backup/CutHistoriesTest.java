@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.log.store.SimulatedStore;
 import io.moldau.log.store.StoreException;
+import io.moldau.metadata.message.SavedChain;
 import io.moldau.metadata.message.SavedCut;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -53,6 +55,46 @@ class CutHistoriesTest {
 
         new BackupPruning(store, SOURCE).prune(nowMs, nowMs);
         assertThat(store.cuts()).as("with --source").hasSize(1);
+    }
+
+    @ParameterizedTest(name = "{3}")
+    @CsvSource(textBlock = """
+            aba,   1, 0,  a copy's cut before the original's next one
+            aabab, 2, 1,  the same after several cuts
+            aabab, 1, '', no other cut is that old
+            ccdaba, 2, '', before the snapshot's activation
+            aabbc, 3, '', failovers
+            """)
+    void aRestoreToAPointInTimeSeesLaterCuts(String cuts, int day, String rivals, String why) throws Exception {
+        for (int i = 0; i < cuts.length(); i++) {
+            write(i, cuts.charAt(i));
+        }
+        CutName chosen = store.cuts().reversed().get(day);
+
+        assertThat(String.join(
+                        " ", days(RivalCuts.of(store, chosen, store.cuts()).others())))
+                .as(why)
+                .isEqualTo(rivals);
+    }
+
+    @Test
+    void anOldOverlapDoesNotHideARollback() throws Exception {
+        for (int day = 0; day < 3; day++) {
+            write(day, "aba".charAt(day));
+        }
+        writeEndingAt(3, "c", 100);
+        writeEndingAt(4, "d", 50);
+
+        assertThat(days(RivalCuts.among(store, store.cuts()).others())).containsExactly("3", "2", "1");
+    }
+
+    private void writeEndingAt(int day, String letter, long endOffset) throws StoreException {
+        store.write(
+                BackupStore.CUTS,
+                new CutName(SOURCE, day * DAY_MS, letter.repeat(16)),
+                SavedCut.newBuilder()
+                        .addChains(SavedChain.newBuilder().setEndOffset(endOffset))
+                        .build());
     }
 
     private void write(int day, char letter) throws StoreException {

@@ -117,11 +117,8 @@ public record RestoreRun(BackupContext context, RestoreRecord state) {
         if (state.getWanted().getAtMs() == name.timeMs()) {
             return;
         }
-        var cuts = new ArrayList<>(List.of(name));
-        context.store().names(BackupStore.CUTS, name.source() + "/").stream()
-                .filter(other -> other.timeMs() <= name.timeMs() && !other.equals(name))
-                .forEach(cuts::add);
-        RivalCuts rivals = RivalCuts.among(context.store(), cuts);
+        BackupStore store = context.store();
+        RivalCuts rivals = RivalCuts.of(store, name, store.names(BackupStore.CUTS, name.source() + "/"));
         if (!rivals.isEmpty()) {
             throw new ApiException(Errors.POLICY_VIOLATION, rivals.describe());
         }
