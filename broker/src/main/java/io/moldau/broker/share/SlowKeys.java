@@ -20,9 +20,6 @@ final class SlowKeys {
     /// A key counts if it has this part of the window, and only while fewer records than that are ready.
     private static final int WINDOW_PARTS = 16;
 
-    /// The same while no record is ready. Consumers then take all that they get, so more keys are likely to help.
-    private static final int STARVED_WINDOW_PARTS = 128;
-
     private final QueueWindow window;
 
     /// By key: the offset of the record that it has to finish until the next sample.
@@ -44,15 +41,12 @@ final class SlowKeys {
         }
         var slow = new ArrayList<Integer>();
         var next = new HashMap<Integer, Long>();
-        int least = Math.max(window.size() / STARVED_WINDOW_PARTS, 2 * ParkedKeys.MIN_PORTION + 1);
-        int large = Math.max(window.size() / WINDOW_PARTS, ParkedKeys.MAX_PORTION + 1);
+        int least = Math.max(window.size() / WINDOW_PARTS, ParkedKeys.ENOUGH_RECORDS + 1);
         for (int key : window.keysWithAtLeast(least)) {
-            List<QueuedRecord> backlog = window.ofKey(key);
-            if ((window.readyCount() == 0 || backlog.size() >= large)
-                    && goals.get(key) instanceof Long goal
-                    && window.byOffset().containsKey(goal)) {
+            if (goals.get(key) instanceof Long goal && window.byOffset().containsKey(goal)) {
                 slow.add(key);
             }
+            List<QueuedRecord> backlog = window.ofKey(key);
             next.put(key, backlog.get(backlog.size() / SLOW_SAMPLES).offset());
         }
         goals = next;

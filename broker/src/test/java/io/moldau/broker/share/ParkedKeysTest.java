@@ -70,6 +70,27 @@ class ParkedKeysTest {
     }
 
     @Test
+    void aFailingKeyThatCannotBeParkedIsReportedUntilItsConsumersAreFixed() {
+        for (int i = 0; i < 12_000; i++) {
+            queue.append(1, 22_000 - i, RecordFacts.NEVER);
+        }
+        queue.append(2, 22_001, RecordFacts.NEVER);
+        assertThat(run(10, _ -> false)).isEmpty();
+        queue.nowMs = 22_001;
+        assertThat(run(200, key -> key == 1)).isEmpty();
+        assertThat(queue.records.intake().stalledAt(queue.log.size(), queue.nowMs))
+                .isEqualTo(WindowStall.Limit.RECORDS);
+
+        queue.settings =
+                new QueueSettings(true, new QueueSettings.Backoff(1, 1, 1, 0), 0, false, true, HeaderFilter.ALL);
+        queue.reload();
+
+        assertThat(run(2_100, _ -> false)).contains(12_000L);
+        assertThat(queue.records.intake().stalledAt(queue.log.size(), queue.nowMs))
+                .isNull();
+    }
+
+    @Test
     void aHealthyBacklogIsNotParked() {
         queue.append(1, 20_000);
 
@@ -102,62 +123,6 @@ class ParkedKeysTest {
         queue.reload();
         accepted.addAll(run(300, _ -> false));
         assertThat(accepted).hasSizeGreaterThan(350).isEqualTo(offsets(0, accepted.size()));
-    }
-
-    @ParameterizedTest
-    @CsvSource({"100000, 20", "100000, 120", "0, 2", "0, 7"})
-    void aBacklogOfManySlowKeysHoldsUpOnlyItself(long windowRecords, int keys) {
-        queue = new ModelQueue(ORDERED, windowRecords, PLENTY);
-        for (int i = 0; i < 30_000; i++) {
-            queue.append(1 + i % keys, 1);
-        }
-        queue.append(1_000, 1);
-
-        var accepted = new ArrayList<Long>();
-        for (int round = 0; round < 20; round++) {
-            List<RecordFacts> taken = queue.take();
-            for (int step = 0; step < 200; step++) {
-                queue.nowMs += 25;
-                queue.step(step % 4);
-            }
-            queue.acknowledge(taken, _ -> Acknowledgement.ACCEPT);
-            taken.forEach(it -> accepted.add(it.offset()));
-        }
-
-        assertThat(accepted.remove(30_000L)).as("the other key").isTrue();
-        queue.reload();
-        accepted.addAll(run(300, _ -> false));
-        assertThat(accepted).hasSizeGreaterThan(Math.min(200 * keys, 20_000)).doesNotContain(30_000L);
-        for (int key = 0; key < keys; key++) {
-            int first = key;
-            List<Long> ofKey =
-                    accepted.stream().filter(it -> it % keys == first).toList();
-            assertThat(ofKey)
-                    .isEqualTo(offsets(0, ofKey.size()).stream()
-                            .map(it -> first + it * keys)
-                            .toList());
-        }
-    }
-
-    @Test
-    void aFailingKeyThatCannotBeParkedIsReportedUntilItsConsumersAreFixed() {
-        for (int i = 0; i < 12_000; i++) {
-            queue.append(1, 22_000 - i, RecordFacts.NEVER);
-        }
-        queue.append(2, 22_001, RecordFacts.NEVER);
-        assertThat(run(10, _ -> false)).isEmpty();
-        queue.nowMs = 22_001;
-        assertThat(run(200, key -> key == 1)).isEmpty();
-        assertThat(queue.records.intake().stalledAt(queue.log.size(), queue.nowMs))
-                .isEqualTo(WindowStall.Limit.RECORDS);
-
-        queue.settings =
-                new QueueSettings(true, new QueueSettings.Backoff(1, 1, 1, 0), 0, false, true, HeaderFilter.ALL);
-        queue.reload();
-
-        assertThat(run(2_100, _ -> false)).contains(12_000L);
-        assertThat(queue.records.intake().stalledAt(queue.log.size(), queue.nowMs))
-                .isNull();
     }
 
     @Test
