@@ -21,6 +21,7 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -159,6 +160,22 @@ class MovedTierTest {
         Await.until("the local segments are deleted", WAIT, () -> offset(OffsetSpec.earliestLocal()) >= 4);
         Await.until("no hazard", WAIT, () -> stall().isEmpty());
         assertAllRecordsAreRead();
+    }
+
+    /// Without its index, nothing shows where a piece began that the log start has moved into.
+    @Test
+    void aPieceThatCannotBeUploadedAgainDoesNotHoldUpTheNext() throws Exception {
+        loseObjectsThatTheLeaderHasRead();
+        try (Admin admin = admin()) {
+            admin.deleteRecords(Map.of(ORDERS, RecordsToDelete.beforeOffset(1)))
+                    .all()
+                    .get();
+        }
+        Path second = objects(".index").getLast();
+
+        delete(".index", ".log");
+
+        Await.until("the second piece is back", WAIT, () -> Files.exists(second));
     }
 
     private void assertAllRecordsAreRead() {

@@ -19,9 +19,12 @@ import org.slf4j.LoggerFactory;
 record PieceRepair(TierStore tiers, UploadQuota quota, Partition partition, TierPointer tier) {
     private static final Logger LOG = LoggerFactory.getLogger(PieceRepair.class);
 
-    /// Repairs the first incomplete piece that begins in the local segments.
+    /// Each lists the store.
+    private static final int MAX_ATTEMPTS = 3;
+
+    /// Repairs the first incomplete piece that begins in the local segments, and whose records they have exactly.
     ///
-    /// @return false if there is none, or the segments do not have exactly its records
+    /// @return false if there is none among the first few
     boolean repairNext() throws StoreException, IOException {
         try (SegmentSet log = partition.log().pinSegments()) {
             if (log == null
@@ -36,12 +39,22 @@ record PieceRepair(TierStore tiers, UploadQuota quota, Partition partition, Tier
                     && startOf(pieces, first) < log.segments().getFirst().baseOffset()) {
                 first++;
             }
-            TierObjects.Needed missing = new TierObjects(tiers.objects(), tiers.prefix(partition), tier)
-                    .firstMissing(new TierManifest(pieces.subList(first, pieces.size()), List.of()), _ -> {});
-            return missing != null
-                    && !missing.name().equals(tier.manifest())
-                    && missing.endOffset() <= log.lastStableOffset()
-                    && upload(log, pieces, manifest.pieceFor(missing.endOffset() - 1));
+            var objects = new TierObjects(tiers.objects(), tiers.prefix(partition), tier);
+            for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+                TierObjects.Needed missing = objects.firstMissing(
+                        new TierManifest(pieces.subList(first, pieces.size()), List.of()), _ -> {});
+                if (missing == null
+                        || missing.name().equals(tier.manifest())
+                        || missing.endOffset() > log.lastStableOffset()) {
+                    return false;
+                }
+                int number = manifest.pieceFor(missing.endOffset() - 1);
+                if (upload(log, pieces, number)) {
+                    return true;
+                }
+                first = number + 1;
+            }
+            return false;
         }
     }
 
