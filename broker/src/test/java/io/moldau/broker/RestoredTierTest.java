@@ -7,7 +7,6 @@ import io.moldau.broker.component.tier.TierNames;
 import io.moldau.broker.lifecycle.PositionFile;
 import io.moldau.common.Uuid;
 import io.moldau.common.hazard.Hazard;
-import io.moldau.log.PartitionLog;
 import io.moldau.log.dir.RunMarks;
 import io.moldau.log.storage.NioLogStorage;
 import io.moldau.metadata.image.MetadataImage;
@@ -282,49 +281,6 @@ class RestoredTierTest {
         recoverStoppedQuorum();
 
         assertThat(send(ORDERS)).isBetween(4L, 5L);
-    }
-
-    @Test
-    void theUploadsOfACopyDoNotKeepAnEmptyReplicaOfTheOriginalOffline() throws Exception {
-        writeFirst("orders", 600_000);
-        stop();
-        swapWithCopy();
-        int atSnapshot = written;
-        cluster.start();
-        for (int i = 0; i < 3; i++) {
-            writeToTier(ORDERS);
-        }
-        stop();
-        swapWithCopy();
-        written = atSnapshot;
-        cluster.start();
-        writeToTier(ORDERS);
-        long uploaded = pointer().endOffset();
-        cluster.stop(1);
-        Files.move(data.resolve("node-1"), data.resolve("lost-broker"));
-
-        cluster.start();
-
-        Await.until(
-                "the replica leads",
-                Duration.ofSeconds(20),
-                () -> cluster.node(1).logDirs().get(new io.moldau.common.TopicPartition("orders", 0))
-                                instanceof PartitionLog log
-                        && log.view().logEndOffset() == uploaded);
-        assertThat(send(ORDERS)).isEqualTo(uploaded);
-    }
-
-    /// The first call takes the snapshot.
-    private void swapWithCopy() throws Exception {
-        for (String node : List.of("node-1", "node-9")) {
-            Path other = data.resolve("other-" + node);
-            if (Files.notExists(other)) {
-                AcceptedMetadataTest.copy(data.resolve(node), other);
-            }
-            Files.move(data.resolve(node), data.resolve("swapped"));
-            Files.move(other, data.resolve(node));
-            Files.move(data.resolve("swapped"), other);
-        }
     }
 
     private PartitionRegistration orders(int brokerId) {

@@ -95,13 +95,8 @@ public final class TierNames {
     }
 
     static boolean isManifestAfter(String name, long generation) {
-        return name.endsWith(MANIFEST) && generationOf(name) > generation;
-    }
-
-    /// -1 if the name is not one that [#fresh] makes.
-    static long generationOf(String name) {
         Matcher parts = OBJECT.matcher(name);
-        return parts.matches() ? Long.parseLong(parts.group(3)) : -1;
+        return parts.matches() && name.endsWith(MANIFEST) && Long.parseLong(parts.group(3)) > generation;
     }
 
     private static String tag(Uuid id) {

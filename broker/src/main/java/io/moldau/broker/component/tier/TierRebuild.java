@@ -121,36 +121,19 @@ record TierRebuild(ObjectStore objects, String prefix, TierPointer known, List<P
     /// generation may be that of a failed commit, but none of the one after is written before a commit.
     void requireNoOtherCommit(Predicate<String> eligible) throws StoreException {
         long end = Math.max(known.startOffset(), known.endOffset());
-        var later = new ArrayList<>(laterManifests(names(), eligible.negate()));
-        later.sort(Comparator.comparingLong(TierNames::generationOf));
-        var forked = new ForkedManifests(known.generation(), later.isEmpty() ? null : knownPieces());
-        for (String name : later) {
+        for (String name : laterManifests(
+                names(), it -> TierNames.isManifestAfter(it, known.generation() + 1) && !eligible.test(it))) {
             List<Piece> pieces = TierManifest.read(objects, prefix + name).pieces();
-            if (!forked.includes(pieces)
-                    && TierNames.isManifestAfter(name, known.generation() + 1)
-                    && !pieces.isEmpty()
-                    && pieces.getLast().endOffset() > end) {
+            if (!pieces.isEmpty() && pieces.getLast().endOffset() > end) {
                 throw new StoreException(
                         StoreException.Kind.CORRUPT,
                         "The store has records up to offset "
                                 + (pieces.getLast().endOffset() - 1) + " that the"
                                 + " metadata lacks, in '" + prefix + name + "'. If the controllers were restored, run"
                                 + " 'moldau quorum recover' to continue after them. To use the offsets from " + end
-                                + " again, move each such manifest out of the store if no running cluster needs it."
-                                + " If a copy of this cluster has written it, stop that copy first.");
+                                + " again, move each such manifest out of the store, unless another running cluster"
+                                + " has written it.");
             }
-        }
-    }
-
-    /// Null if the store has lost the pointer's manifest, which the leader reports.
-    private @Nullable List<Piece> knownPieces() throws StoreException {
-        try {
-            return TierManifest.of(objects, prefix, known).pieces();
-        } catch (StoreException e) {
-            if (!TierLeader.isLoss(e)) {
-                throw e;
-            }
-            return null;
         }
     }
 
