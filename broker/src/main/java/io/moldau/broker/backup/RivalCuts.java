@@ -89,6 +89,7 @@ public record RivalCuts(CutName newest, List<CutName> others) {
     }
 
     private static String option(CutName cut) {
-        return "--at " + Instant.ofEpochMilli(cut.timeMs()) + " (activation " + cut.shortActivation() + ")";
+        return "--at " + Instant.ofEpochMilli(cut.timeMs()) + " (activation " + cut.shortActivation()
+                + (cut.isIncomplete() ? "; incomplete, see 'moldau backup list' for what it lacks)" : ")");
     }
 }

@@ -78,6 +78,16 @@ class CutHistoriesTest {
     }
 
     @Test
+    void anIncompleteCutIsOfferedAsSuch() throws Exception {
+        for (int day = 0; day < 4; day++) {
+            write(day, "abaA".charAt(day));
+        }
+
+        assertThat(RivalCuts.among(store, store.cuts()).describe())
+                .contains("(activation aaaa; incomplete", "(activation bbbb)");
+    }
+
+    @Test
     void anOldOverlapDoesNotHideARollback() throws Exception {
         for (int day = 0; day < 3; day++) {
             write(day, "aba".charAt(day));
