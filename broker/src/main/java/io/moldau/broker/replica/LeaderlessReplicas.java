@@ -154,8 +154,8 @@ public final class LeaderlessReplicas implements MetadataPublisher {
         preloads.readLater(unread);
     }
 
-    /// Stops reporting logs as incomplete whose replicas are in sync again. Called periodically by a thread that may
-    /// wait for the disk.
+    /// Stops reporting logs as incomplete whose replicas are in sync again or gone. Called periodically by a thread
+    /// that may wait for the disk.
     ///
     /// @param brokerEpoch of this process. Metadata from before its registration shows the ISRs of the previous one
     public static void forgetRepaired(PartitionRegistry partitions, LogDirs logs, long brokerEpoch) {
@@ -164,12 +164,20 @@ public final class LeaderlessReplicas implements MetadataPublisher {
                 || broker.epoch() != brokerEpoch) {
             return;
         }
-        logs.incompleteLogs().removeIf(id -> {
-            PartitionRegistration partition = id.topicId().equals(Uuid.ZERO)
-                    ? image.topics().partition(id.topicPartition())
-                    : image.topics().partition(id.topicId(), id.partition());
-            return partition != null && partition.hasLeader() && partition.isr().contains(broker.id());
-        });
+        logs.incompleteLogs().removeIf(id -> isSettled(id, broker.id(), image));
+    }
+
+    /// Whether the replica is in sync, or can no longer be elected with that log.
+    static boolean isSettled(TopicIdPartition id, int brokerId, MetadataImage image) {
+        PartitionRegistration partition = id.topicId().equals(Uuid.ZERO)
+                ? image.topics().partition(id.topicPartition())
+                : image.topics().partition(id.topicId(), id.partition());
+        if (partition == null) {
+            return !image.hasLiveOrTrashed(id.topicId())
+                    && image.history().deletedTopics().contains(id.topicId());
+        }
+        return partition.hasLeader()
+                && (partition.isr().contains(brokerId) || !partition.replicas().contains(brokerId));
     }
 
     /// Where the last epoch with records ends, and those before it that end above the high watermark. None if that

@@ -37,6 +37,9 @@ public final class StrayReport {
                 + String.join(", ", names.subList(0, Math.min(MAX_NAMED, names.size())))
                 + (names.size() > MAX_NAMED ? " and " + (names.size() - MAX_NAMED) + " more" : "")
                 + ". They may hold the only copy of acknowledged records, and Moldau never deletes them. Inspect them"
-                + " with 'moldau log dump', and remove them when they are not needed.";
+                + " with 'moldau log dump', and remove them when they are not needed."
+                + (names.stream().anyMatch(name -> name.endsWith(".pending-stray"))
+                        ? " Keep a folder while its name ends with .pending-stray."
+                        : "");
     }
 }
