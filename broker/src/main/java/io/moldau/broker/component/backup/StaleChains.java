@@ -59,9 +59,13 @@ final class StaleChains {
                         .build());
     }
 
-    /// Replaces the choice if `shared` reaches further. That chain is from another history's cut, and is not continued.
+    /// Replaces the choice if `shared` has all its records and later ones. That chain is from another history's cut,
+    /// so it has that cluster's log start, and is not continued.
     static Choice further(Choice choice, Target target, SavedChain shared) {
-        return shared.getEndOffset() > choice.chain().getEndOffset()
+        SavedChain own = choice.chain();
+        boolean dropsRecords =
+                own.getEndOffset() > own.getStartOffset() && shared.getStartOffset() > own.getStartOffset();
+        return shared.getEndOffset() > own.getEndOffset() && !dropsRecords
                 ? new Choice(
                         withoutDeleted(shared, target),
                         choice.partition().toBuilder().setSuperseded(true).build())

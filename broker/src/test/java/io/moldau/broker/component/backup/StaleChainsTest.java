@@ -54,6 +54,16 @@ class StaleChainsTest {
         }
     }
 
+    @Test
+    void anotherHistorysChainMustNotStartLaterThanTheOwn() {
+        var own = new StaleChains(PREVIOUS, 0).choose(target("t", 1), stale("t"), null);
+        SavedChain longer = chain("t", 20);
+        SavedChain later = longer.toBuilder().setStartOffset(18).build();
+
+        assertThat(StaleChains.further(own, target("t", 1), longer).chain()).isEqualTo(longer);
+        assertThat(StaleChains.further(own, target("t", 1), later)).isEqualTo(own);
+    }
+
     private static long startIfTheLogStartsAt(String topic, long start) {
         var target = new Target(
                 topic,
