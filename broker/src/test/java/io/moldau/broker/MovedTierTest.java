@@ -178,6 +178,29 @@ class MovedTierTest {
         Await.until("the second piece is back", WAIT, () -> Files.exists(second));
     }
 
+    /// To a broker with outdated metadata, a purge of the topic looks the same.
+    @Test
+    void piecesThatAreLostWithTheirManifestReturnOnlyAfterACommit() throws Exception {
+        loseObjectsThatTheLeaderHasRead(".manifest", ".index", ".log");
+        Await.until(
+                "the loss is reported, or repaired",
+                WAIT,
+                () -> stall().filter(it -> it.contains(".index")).isPresent()
+                        || !objects(".index").isEmpty());
+        Await.until("the manifest is back", WAIT, () -> !objects(".manifest").isEmpty());
+        expireLocalSegments();
+        double before = errors();
+        Await.until(
+                "further steps",
+                WAIT,
+                () -> errors() > before + 1 || !objects(".index").isEmpty());
+        assertThat(objects(".index")).isEmpty();
+
+        uploadThirdSegment();
+
+        Await.until("the pieces are back", WAIT, () -> objects(".index").size() == 3);
+    }
+
     private void assertAllRecordsAreRead() {
         try (var consumer = new KafkaConsumer<>(
                 Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers()),
@@ -276,6 +299,11 @@ class MovedTierTest {
     private void loseObjectsThatCannotBeUploadedAgain(String... suffixes) throws Exception {
         loseObjectsThatTheLeaderHasRead();
         setUploadQuota(1);
+        uploadThirdSegment();
+        delete(suffixes);
+    }
+
+    private void uploadThirdSegment() throws Exception {
         try (var producer = new KafkaProducer<>(
                 Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers()),
                 new StringSerializer(),
@@ -283,7 +311,6 @@ class MovedTierTest {
             producer.send(new ProducerRecord<>("orders", "x".repeat(800_000))).get();
         }
         Await.until("the third segment is uploaded", WAIT, () -> offset(OffsetSpec.latestTiered()) == 4);
-        delete(suffixes);
     }
 
     private void setUploadQuota(long bytesPerSecond) throws Exception {

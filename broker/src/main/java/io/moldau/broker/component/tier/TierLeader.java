@@ -88,6 +88,9 @@ final class TierLeader {
     /// What the last listing lacked, with the remedy. Any thread may read it.
     volatile @Nullable String missingObject;
 
+    /// The last manifest that was missing in the store, and was written again.
+    private @Nullable String restoredManifest;
+
     final FailedSteps failedSteps = new FailedSteps();
 
     TierLeader(
@@ -231,8 +234,15 @@ final class TierLeader {
     }
 
     private void restoreManifest(TierPointer tier, TierManifest restored) throws StoreException {
+        restoredManifest = tier.manifest();
         restored.put(tiers.objects(), tiers.prefix(partition) + tier.manifest());
         LOG.warn("Restored a manifest that was deleted from the store partition={}", partition.topicPartition());
+    }
+
+    /// A broker with outdated metadata sees the purge of a topic as the loss of all its objects. Only a later commit
+    /// shows that the topic still exists.
+    boolean mayBePurged(TierPointer tier) {
+        return tier.manifest().equals(restoredManifest);
     }
 
     private long localStart() {

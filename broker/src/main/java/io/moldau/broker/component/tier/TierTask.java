@@ -254,8 +254,11 @@ final class TierTask implements Task {
         if (!isIncomplete || !settings.enabled() || !settings.copying() || quota.waitNanos() > 0) {
             return;
         }
+        TierPointer tier = settings.pointer(partition.topicPartition().partition());
+        if (ownership.isShared() || (leader != null && leader.mayBePurged(tier))) {
+            return;
+        }
         try {
-            TierPointer tier = settings.pointer(partition.topicPartition().partition());
             busy |= tier.hasRecords() && new PieceRepair(tiers, quota, partition, tier).repairNext();
         } catch (StoreException | IOException | ApiException e) {
             failed(partition, e);
