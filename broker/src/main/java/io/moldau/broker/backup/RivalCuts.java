@@ -15,7 +15,7 @@ public record RivalCuts(CutName newest, List<CutName> others) {
     /// Each reads two cuts.
     private static final int MAX_COMPARISONS = 8;
 
-    private static final int MAX_NAMED = 3;
+    private static final int MAX_NAMED = MAX_COMPARISONS;
 
     /// Blocks.
     ///
@@ -23,7 +23,7 @@ public record RivalCuts(CutName newest, List<CutName> others) {
     public static RivalCuts among(BackupStore store, List<CutName> cuts) throws StoreException {
         var others = new ArrayList<>(new CutHistories(cuts).otherEnds());
         // An old overlap stays in the store, and must not hide a later rollback.
-        for (CutName forked : beforeLastFork(store, cuts)) {
+        for (CutName forked : beforeForks(store, cuts)) {
             if (!forked.sharesActivation(cuts.getFirst()) && others.stream().noneMatch(forked::sharesActivation)) {
                 others.add(forked);
             }
@@ -60,7 +60,8 @@ public record RivalCuts(CutName newest, List<CutName> others) {
 
     /// If the original has stopped before its copy's first cut, the names look like a failover of the controller.
     /// Only the records differ then, as they do after a rollback.
-    private static List<CutName> beforeLastFork(BackupStore store, List<CutName> cuts) throws StoreException {
+    private static List<CutName> beforeForks(BackupStore store, List<CutName> cuts) throws StoreException {
+        var ends = new ArrayList<CutName>();
         int comparisons = 0;
         for (int i = 1; i < cuts.size() && comparisons < MAX_COMPARISONS; i++) {
             CutName older = cuts.get(i);
@@ -71,11 +72,11 @@ public record RivalCuts(CutName newest, List<CutName> others) {
             if (!older.sharesActivation(next)) {
                 comparisons++;
                 if (DivergedCuts.diverge(store, older, next)) {
-                    return List.of(older);
+                    ends.add(older);
                 }
             }
         }
-        return List.of();
+        return ends;
     }
 
     public boolean isEmpty() {
@@ -85,7 +86,8 @@ public record RivalCuts(CutName newest, List<CutName> others) {
     public String describe() {
         return "Source " + newest.source() + " has cuts of diverged histories, as from a cluster and a snapshot copy"
                 + " of it, or from before and after a rollback. Choose the cut to restore: " + option(newest) + " or "
-                + others.stream().limit(MAX_NAMED).map(RivalCuts::option).collect(Collectors.joining(" or ")) + ".";
+                + others.stream().limit(MAX_NAMED).map(RivalCuts::option).collect(Collectors.joining(" or "))
+                + (others.size() > MAX_NAMED ? ", or an older one from 'moldau backup list'." : ".");
     }
 
     private static String option(CutName cut) {

@@ -98,6 +98,15 @@ class CutHistoriesTest {
         assertThat(days(RivalCuts.among(store, store.cuts()).others())).containsExactly("3", "2", "1");
     }
 
+    @Test
+    void aSecondRollbackDoesNotHideTheFirst() throws Exception {
+        writeEndingAt(0, "a", 500);
+        writeEndingAt(1, "b", 20);
+        writeEndingAt(2, "c", 10);
+
+        assertThat(days(RivalCuts.among(store, store.cuts()).others())).containsExactly("1", "0");
+    }
+
     private void writeEndingAt(int day, String letter, long endOffset) throws StoreException {
         store.write(
                 BackupStore.CUTS,
