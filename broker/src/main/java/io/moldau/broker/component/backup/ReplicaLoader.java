@@ -10,7 +10,6 @@ import io.moldau.common.ApiException;
 import io.moldau.common.TopicPartition;
 import io.moldau.log.piece.PieceIndex;
 import io.moldau.log.piece.Pieces;
-import io.moldau.log.space.DirectorySpace;
 import io.moldau.log.store.StoreException;
 import io.moldau.metadata.image.ConfigurationsImage;
 import io.moldau.metadata.image.MetadataImage;
@@ -153,24 +152,31 @@ public final class ReplicaLoader {
 
     private void measure(Replica replica, RestoreSpace space) throws StoreException {
         Partition partition = partitions.online(replica.name());
-        DirectorySpace directory = partition.log().space();
-        SavedChain chain = replica.chain();
+        long bytes = neededBytes(replica, partition);
         if (hasTier(replica)) {
-            space.noteTiered(directory, replica.name().topic());
+            space.addTiered(partition.log().space(), replica.name().topic(), bytes);
+        } else {
+            space.add(partition.log().space(), bytes);
         }
+    }
+
+    private long neededBytes(Replica replica, Partition partition) throws StoreException {
+        SavedChain chain = replica.chain();
         if (!isTiered(replica)) {
             long offset = Math.max(partition.logEndOffset(), chain.getStartOffset());
-            space.add(directory, context.store().pieces(prefix(chain), chain, offset, _ -> true), offset);
-        } else if (replica.isUploader()) {
-            // The other replicas may skip all that is uploaded.
-            long retained = RetainedBytes.of(
-                    context.store().pieces(prefix(chain), chain, chain.getStartOffset(), _ -> true),
-                    partition.settings().tier().local(),
-                    piece -> Pieces.index(context.store().objects(), prefix(chain) + piece.getName())
-                            .maxTimestamp(),
-                    context.nowMs());
-            space.add(directory, Math.max(0, retained - partition.log().view().sizeInBytes()));
+            return RestoreSpace.bytesFrom(context.store().pieces(prefix(chain), chain, offset, _ -> true), offset);
         }
+        if (!replica.isUploader()) {
+            // It may skip all that is uploaded.
+            return 0;
+        }
+        long retained = RetainedBytes.of(
+                context.store().pieces(prefix(chain), chain, chain.getStartOffset(), _ -> true),
+                partition.settings().tier().local(),
+                piece -> Pieces.index(context.store().objects(), prefix(chain) + piece.getName())
+                        .maxTimestamp(),
+                context.nowMs());
+        return Math.max(0, retained - partition.log().view().sizeInBytes());
     }
 
     private boolean hasTier(Replica replica) {

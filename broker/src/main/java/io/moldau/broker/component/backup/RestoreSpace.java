@@ -3,6 +3,7 @@ package io.moldau.broker.component.backup;
 import io.moldau.log.space.DirectorySpace;
 import io.moldau.metadata.message.SavedRange;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,21 +16,25 @@ final class RestoreSpace {
 
     private final Map<String, Need> volumes = new TreeMap<>();
 
-    /// By volume, one of its tiered topics.
-    private final Map<String, String> tieredTopics = new TreeMap<>();
+    /// By volume, the bytes that each of its tiered topics needs.
+    private final Map<String, Map<String, Long>> tieredTopics = new TreeMap<>();
 
     /// A piece that begins before `offset` is not counted, because only an unknown part of it is loaded.
-    synchronized void add(DirectorySpace directory, List<SavedRange> pieces, long offset) {
-        long bytes = pieces.stream()
+    static long bytesFrom(List<SavedRange> pieces, long offset) {
+        return pieces.stream()
                 .filter(piece -> piece.getBaseOffset() >= offset)
                 .mapToLong(SavedRange::getBytes)
                 .sum();
-        add(directory, bytes);
     }
 
-    /// The remedy for a shortage on that volume then names the settings of the topic.
-    synchronized void noteTiered(DirectorySpace directory, String topic) {
-        tieredTopics.merge(directory.volume(), topic, (one, other) -> one.compareTo(other) < 0 ? one : other);
+    /// The remedy for a shortage on that volume names the settings of the tiered topic that needs most.
+    synchronized void addTiered(DirectorySpace directory, String topic, long bytes) {
+        add(directory, bytes);
+        if (bytes > 0) {
+            tieredTopics
+                    .computeIfAbsent(directory.volume(), _ -> new TreeMap<>())
+                    .merge(topic, bytes, Long::sum);
+        }
     }
 
     synchronized void add(DirectorySpace directory, long bytes) {
@@ -56,10 +61,12 @@ final class RestoreSpace {
     }
 
     private String tierRemedy(DirectorySpace directory) {
-        String topic = tieredTopics.get(directory.volume());
-        return topic == null
+        Map<String, Long> topics = tieredTopics.get(directory.volume());
+        return topics == null
                 ? ""
-                : " Or let tiered topics keep less on the disks, as with 'moldau configs set topic " + topic
+                : " Or let tiered topics keep less on the disks, as with 'moldau configs set topic "
+                        + Collections.max(topics.entrySet(), Map.Entry.comparingByValue())
+                                .getKey()
                         + " remote.log.copy.disable=false local.retention.bytes=BYTES'.";
     }
 

@@ -17,7 +17,7 @@ final class RetainedBytes {
     /// @param pieces in order. The first is not counted, because the log may start inside it
     static long of(List<SavedRange> pieces, RetentionPolicy local, Timestamps timestamps, long nowMs)
             throws StoreException {
-        int first = local.retentionMs() < 0 ? 0 : young(pieces, timestamps, nowMs - local.retentionMs());
+        int first = local.retentionMs() < 0 ? 0 : young(pieces, timestamps, local, nowMs);
         long bytes =
                 pieces.stream().skip(first + 1L).mapToLong(SavedRange::getBytes).sum();
         return local.retentionBytes() < 0 ? bytes : Math.min(bytes, local.retentionBytes());
@@ -27,12 +27,15 @@ final class RetainedBytes {
     /// timestamps are.
     ///
     /// @return the number of pieces if the search finds none
-    private static int young(List<SavedRange> pieces, Timestamps timestamps, long sinceMs) throws StoreException {
+    private static int young(List<SavedRange> pieces, Timestamps timestamps, RetentionPolicy local, long nowMs)
+            throws StoreException {
         int low = 0;
         int high = pieces.size();
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (timestamps.newestMs(pieces.get(middle)) > sinceMs) {
+            long newestMs = timestamps.newestMs(pieces.get(middle));
+            // Retention does not believe a timestamp that is too far ahead.
+            if (newestMs > nowMs - local.retentionMs() && newestMs - nowMs <= local.allowedAheadMs()) {
                 high = middle;
             } else {
                 low = middle + 1;

@@ -23,8 +23,8 @@ class RestoreSpaceTest {
         var directory = new DirectorySpace(storage, folder);
         storage.leave(1L << 40);
         long margin = (1L << 40) - directory.bytesForReplication();
-        space.add(directory, List.of(piece(0, 5_000), piece(10, 300)), 5);
-        space.add(directory, List.of(piece(0, 700)), 0);
+        space.add(directory, RestoreSpace.bytesFrom(List.of(piece(0, 5_000), piece(10, 300)), 5));
+        space.add(directory, RestoreSpace.bytesFrom(List.of(piece(0, 700)), 0));
 
         storage.leave(margin + 999);
         assertThat(space.shortage().orElseThrow()).contains("at least 1000 more bytes, and 999 are available");
@@ -35,9 +35,20 @@ class RestoreSpaceTest {
     @Test
     void loadedReplicasFitOnAFullDisk() {
         storage.leave(0);
-        space.add(new DirectorySpace(storage, folder), List.of(), 10);
+        space.add(new DirectorySpace(storage, folder), RestoreSpace.bytesFrom(List.of(), 10));
 
         assertThat(space.shortage()).isEmpty();
+    }
+
+    @Test
+    void theRemedyNamesTheTieredTopicThatNeedsMost() {
+        var directory = new DirectorySpace(storage, folder);
+        storage.leave(0);
+        space.addTiered(directory, "a-small", 500);
+        space.addTiered(directory, "z-large", 300);
+        space.addTiered(directory, "z-large", 300);
+
+        assertThat(space.shortage().orElseThrow()).contains("configs set topic z-large ");
     }
 
     private static SavedRange piece(long baseOffset, long bytes) {

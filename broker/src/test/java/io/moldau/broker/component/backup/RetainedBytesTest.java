@@ -6,6 +6,7 @@ import io.moldau.log.retention.RetentionPolicy;
 import io.moldau.metadata.message.SavedRange;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -22,5 +23,14 @@ class RetainedBytesTest {
 
         assertThat(RetainedBytes.of(pieces, local, SavedRange::getBaseOffset, 10))
                 .isEqualTo(expected);
+    }
+
+    @Test
+    void aTimestampThatRetentionDoesNotBelieveKeepsNothing() throws Exception {
+        SavedRange piece = SavedRange.newBuilder().setBytes(100).build();
+        var local = new RetentionPolicy(4, -1, true, 5);
+
+        assertThat(RetainedBytes.of(List.of(piece, piece), local, _ -> 15, 10)).isEqualTo(100);
+        assertThat(RetainedBytes.of(List.of(piece, piece), local, _ -> 16, 10)).isZero();
     }
 }
