@@ -11,7 +11,8 @@ import java.util.List;
 /// check at a time.
 final class GroupMemoryHazards {
     private static final String REMEDY =
-            " Delete unused groups with 'moldau groups delete', or restart the brokers" + " with a larger MOLDAU_HEAP.";
+            " If memory gets shorter, heartbeats and acknowledgements of existing groups fail too. Delete unused groups"
+                    + " with 'moldau groups delete', or restart the brokers with a larger MOLDAU_HEAP.";
 
     private final List<RefusalHazard> all;
 

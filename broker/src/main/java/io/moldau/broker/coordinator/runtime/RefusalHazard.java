@@ -7,6 +7,9 @@ import io.moldau.common.memory.MemoryShare;
 /// Reports that a coordinator refuses state for lack of memory, which most responses have no field to explain. One
 /// check at a time.
 public final class RefusalHazard {
+    /// A client may retry a large request less often than this is checked.
+    private static final int QUIET_CHECKS = 30;
+
     private final MemoryShare share;
     private final Hazards hazards;
     private final Hazard kind;
@@ -14,6 +17,8 @@ public final class RefusalHazard {
     private final String advice;
     private long seenRefusals;
     private boolean raised;
+    private long usedAtRefusal;
+    private int quietChecks;
 
     /// @param state what the share holds
     /// @param advice the consequence and the remedy
@@ -30,7 +35,10 @@ public final class RefusalHazard {
         long refusals = share.refusals();
         boolean refused = refusals != seenRefusals;
         seenRefusals = refusals;
-        if (!refused && share.fits(share.limit() / 100)) {
+        quietChecks = refused ? 0 : Math.min(quietChecks + 1, QUIET_CHECKS);
+        usedAtRefusal = refused ? share.used() : usedAtRefusal;
+        boolean ended = share.used() < usedAtRefusal || quietChecks == QUIET_CHECKS;
+        if (ended && share.fits(share.limit() / 100)) {
             raised = false;
             hazards.clear(kind, state);
         } else if (refused && !raised) {

@@ -30,4 +30,21 @@ class IdMemoryHazardTest {
         hazard.check();
         assertThat(hazards.all()).isEmpty();
     }
+
+    @Test
+    void outlastsThePauseBetweenRetriesOfALargeRequest() {
+        var share = new MemoryShare(MemoryUse.TRANSACTIONS, 100_000);
+        var hazards = new Hazards();
+        var hazard = new IdMemoryHazard(share, hazards);
+        share.reserve(95_000);
+        share.countRefusal();
+        for (int checks = 0; checks < 30; checks++) {
+            hazard.check();
+            assertThat(hazards.all()).hasSize(1);
+        }
+
+        hazard.check();
+
+        assertThat(hazards.all()).isEmpty();
+    }
 }
