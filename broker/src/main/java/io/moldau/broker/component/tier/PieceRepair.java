@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Uploads a piece that the store has lost again, from a replica's segments. It gets the same name and the same
-/// records, so it needs no commit, and any replica may do it at any time. Every method blocks.
+/// Uploads a piece that the store has lost again, from the leader's segments. It gets the same name and the same
+/// records, so it needs no commit. Every method blocks.
 record PieceRepair(TierStore tiers, UploadQuota quota, Partition partition, TierPointer tier) {
     private static final Logger LOG = LoggerFactory.getLogger(PieceRepair.class);
 

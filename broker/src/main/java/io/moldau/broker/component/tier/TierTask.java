@@ -77,9 +77,6 @@ final class TierTask implements Task {
     private boolean busy;
     private boolean queued;
 
-    /// Whether the store lacks an object for the expired segments of the partition that is being visited.
-    private boolean foundLoss;
-
     TierTask(NodeContext node, Shared shared, Path directory) {
         this.node = node;
         this.directory = directory;
@@ -210,15 +207,14 @@ final class TierTask implements Task {
         int epoch = partition.leaderEpoch();
         boolean leads = partition.checkLeader(epoch) == Errors.NONE || uploadsForRestore(partition);
         TierSettings settings = partition.settings().tier();
-        foundLoss = false;
         boolean expired = settings.enabled() && releaseLocal(partition, settings);
-        repairPiece(partition, settings);
         if (leads) {
             TierLeader leader = leaders.get(partition);
             if (leader == null || leader.leaderEpoch != epoch) {
                 leader = new TierLeader(node, tiers, ownership, quota, gate, partition, epoch, deleteDelayMs);
                 leaders.put(partition, leader);
             }
+            repairPiece(partition, leader, settings);
             // Only closed segments are uploaded. Without the interval, a local retention of 0 would make a piece of
             // every few records.
             long now = node.time().nanoseconds();
@@ -247,15 +243,13 @@ final class TierTask implements Task {
         }
     }
 
-    /// A failure must not skip the leader's step.
-    private void repairPiece(Partition partition, TierSettings settings) {
-        TierLeader leader = leaders.get(partition);
-        boolean isIncomplete = foundLoss || (leader != null && leader.missingObject != null);
-        if (!isIncomplete || !settings.enabled() || !settings.copying() || quota.waitNanos() > 0) {
+    /// A failure must not skip the leader's step. Followers do not repair: they cannot tell a loss from a purge.
+    private void repairPiece(Partition partition, TierLeader leader, TierSettings settings) {
+        if (leader.missingObject == null || !settings.enabled() || !settings.copying() || quota.waitNanos() > 0) {
             return;
         }
         TierPointer tier = settings.pointer(partition.topicPartition().partition());
-        if (ownership.isShared() || (leader != null && leader.mayBePurged(tier))) {
+        if (ownership.isShared() || leader.mayBePurged(tier)) {
             return;
         }
         try {
@@ -332,8 +326,7 @@ final class TierTask implements Task {
         } catch (StoreException e) {
             failed(partition, e);
             leaders.failuresOf(partition).add(e);
-            foundLoss = TierLeader.isLoss(e);
-            if (e.kind() == StoreException.Kind.NOT_FOUND && leaders.get(partition) instanceof TierLeader leader) {
+            if (TierLeader.isLoss(e) && leaders.get(partition) instanceof TierLeader leader) {
                 leader.checkObjectsSoon();
             }
         }
