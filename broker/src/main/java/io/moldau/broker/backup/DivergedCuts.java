@@ -3,6 +3,7 @@ package io.moldau.broker.backup;
 import io.moldau.log.store.StoreException;
 import io.moldau.log.store.StoreException.Kind;
 import io.moldau.metadata.message.SavedChain;
+import io.moldau.metadata.message.SavedRange;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -28,7 +29,7 @@ final class DivergedCuts {
         Map<String, Long> inComplete = new HashMap<>(inAny);
         var found = new ArrayList<CutName>();
         for (CutName cut : expired) {
-            Map<String, SavedChain> chains = usableChains(store, cut);
+            Map<String, SavedChain> chains = lastPieces(store, cut);
             Map<String, Long> ends = ends(chains);
             boolean aheadOfAll = raise(inAny, ends);
             if ((cut.isIncomplete() ? aheadOfAll : raise(inComplete, ends))
@@ -41,7 +42,7 @@ final class DivergedCuts {
 
     /// Whether a partition ends earlier in `next`, or has another batch at the end of `older`.
     static boolean diverge(BackupStore store, CutName older, CutName next) throws StoreException {
-        var behind = new HashMap<>(usableChains(store, older));
+        Map<String, SavedChain> behind = lastPieces(store, older);
         return contradicts(store, behind, usableChains(store, next)) || !behind.isEmpty();
     }
 
@@ -90,6 +91,20 @@ final class DivergedCuts {
             }
         }
         return moved;
+    }
+
+    /// Its chains with only the piece that a [ChainComparison] reads, since two whole cuts may not fit in the heap.
+    private static Map<String, SavedChain> lastPieces(BackupStore store, CutName cut) throws StoreException {
+        Map<String, SavedChain> chains = new HashMap<>(usableChains(store, cut));
+        chains.replaceAll((_, chain) -> {
+            List<SavedRange> last = chain.getNewest().getPiecesList().stream()
+                    .filter(piece -> piece.getEndOffset() >= chain.getEndOffset())
+                    .toList();
+            return chain.toBuilder()
+                    .setNewest(chain.getNewest().toBuilder().clearPieces().addAllPieces(last))
+                    .build();
+        });
+        return chains;
     }
 
     private static Map<String, SavedChain> usableChains(BackupStore store, CutName cut) throws StoreException {
