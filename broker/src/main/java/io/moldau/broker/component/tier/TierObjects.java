@@ -78,7 +78,8 @@ record TierObjects(ObjectStore objects, String prefix, TierPointer tier) {
 
     String remedy(long endOffset) {
         return " If moldau.store.url has changed, copy all objects under " + prefix.substring(0, prefix.indexOf('/'))
-                + "/ from the old store, and do not empty it before. Otherwise restore that object, or give up the"
+                + "/ from the old store, and do not empty it before. If a follower still has those records, make it"
+                + " the leader, which uploads them again. Otherwise restore that object, or give up the"
                 + " offsets below " + endOffset + " with DeleteRecords.";
     }
 
