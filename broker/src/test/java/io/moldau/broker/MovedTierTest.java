@@ -162,6 +162,22 @@ class MovedTierTest {
         assertAllRecordsAreRead();
     }
 
+    @Test
+    void aCorruptIndexIsUploadedAgainBeforeItsSegmentIsDeleted() throws Exception {
+        loseObjectsThatTheLeaderHasRead();
+        for (Path index : objects(".index")) {
+            byte[] bytes = Files.readAllBytes(index);
+            bytes[bytes.length / 2] ^= 1;
+            Files.write(index, bytes);
+        }
+
+        expireLocalSegments();
+
+        Await.until("the local segments are deleted", WAIT, () -> offset(OffsetSpec.earliestLocal()) >= 4);
+        Await.until("no hazard", WAIT, () -> stall().isEmpty());
+        assertAllRecordsAreRead();
+    }
+
     /// Without its index, nothing shows where a piece began that the log start has moved into.
     @Test
     void aPieceThatCannotBeUploadedAgainDoesNotHoldUpTheNext() throws Exception {

@@ -24,8 +24,9 @@ record PieceRepair(TierStore tiers, UploadQuota quota, Partition partition, Tier
 
     /// Repairs the first incomplete piece that begins in the local segments, and whose records they have exactly.
     ///
+    /// @param corruptOffset in a piece that was found corrupt, which a listing does not show; -1 for none
     /// @return false if there is none among the first few
-    boolean repairNext() throws StoreException, IOException {
+    boolean repairNext(long corruptOffset) throws StoreException, IOException {
         try (SegmentSet log = partition.log().pinSegments()) {
             if (log == null
                     || log.segments().getFirst().baseOffset() >= tier.endOffset()
@@ -38,6 +39,14 @@ record PieceRepair(TierStore tiers, UploadQuota quota, Partition partition, Tier
             while (first < pieces.size()
                     && startOf(pieces, first) < log.segments().getFirst().baseOffset()) {
                 first++;
+            }
+            int corrupt = corruptOffset < 0 ? pieces.size() : manifest.pieceFor(corruptOffset);
+            if (corrupt >= first
+                    && corrupt < pieces.size()
+                    && pieces.get(corrupt).endOffset() <= log.lastStableOffset()
+                    && storedIndex(pieces.get(corrupt)) == null
+                    && upload(log, pieces, corrupt)) {
+                return true;
             }
             var objects = new TierObjects(tiers.objects(), tiers.prefix(partition), tier);
             for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
@@ -88,11 +97,12 @@ record PieceRepair(TierStore tiers, UploadQuota quota, Partition partition, Tier
         return true;
     }
 
+    /// Null if it is missing or corrupt.
     private @Nullable PieceIndex storedIndex(Piece piece) throws StoreException {
         try {
             return Pieces.index(tiers.objects(), key(piece));
         } catch (StoreException e) {
-            if (e.kind() != StoreException.Kind.NOT_FOUND) {
+            if (!TierLeader.isLoss(e)) {
                 throw e;
             }
             return null;

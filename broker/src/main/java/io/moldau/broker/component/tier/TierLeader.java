@@ -88,6 +88,9 @@ final class TierLeader {
     /// What the last listing lacked, with the remedy. Any thread may read it.
     volatile @Nullable String missingObject;
 
+    /// Where the check before a local deletion has found a corrupt object, until a repair is tried; otherwise -1.
+    long corruptOffset = -1;
+
     /// The last manifest that was missing in the store, and was written again.
     private @Nullable String restoredManifest;
 

@@ -245,7 +245,10 @@ final class TierTask implements Task {
 
     /// A failure must not skip the leader's step. Followers do not repair: they cannot tell a loss from a purge.
     private void repairPiece(Partition partition, TierLeader leader, TierSettings settings) {
-        if (leader.missingObject == null || !settings.enabled() || !settings.copying() || quota.waitNanos() > 0) {
+        long corruptOffset = leader.corruptOffset;
+        leader.corruptOffset = -1;
+        boolean foundLoss = leader.missingObject != null || corruptOffset >= 0;
+        if (!foundLoss || !settings.enabled() || !settings.copying() || quota.waitNanos() > 0) {
             return;
         }
         TierPointer tier = settings.pointer(partition.topicPartition().partition());
@@ -253,7 +256,7 @@ final class TierTask implements Task {
             return;
         }
         try {
-            busy |= tier.hasRecords() && new PieceRepair(tiers, quota, partition, tier).repairNext();
+            busy |= tier.hasRecords() && new PieceRepair(tiers, quota, partition, tier).repairNext(corruptOffset);
         } catch (StoreException | IOException | ApiException e) {
             failed(partition, e);
         }
@@ -328,6 +331,7 @@ final class TierTask implements Task {
             leaders.failuresOf(partition).add(e);
             if (TierLeader.isLoss(e) && leaders.get(partition) instanceof TierLeader leader) {
                 leader.checkObjectsSoon();
+                leader.corruptOffset = e.kind() == StoreException.Kind.CORRUPT ? verified.get() : -1;
             }
         }
         return Math.min(verified.get(), to);
