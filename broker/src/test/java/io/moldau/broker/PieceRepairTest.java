@@ -1,0 +1,141 @@
+package io.moldau.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.testing.Await;
+import io.moldau.testing.LiveFiles;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A former follower uploads the pieces again that the store has lost. Its segments have other boundaries.
+@RunsIn(Part.CI)
+class PieceRepairTest {
+    private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+    private static final Duration WAIT = Duration.ofSeconds(60);
+
+    /// Three fit into a segment of the first leader, and two into one of its follower.
+    private static final List<String> VALUES = IntStream.range(0, 7)
+            .mapToObj(i -> Integer.toString(i).repeat(400_000))
+            .toList();
+
+    @TempDir
+    private Path data;
+
+    @ParameterizedTest(name = "indexes lost too: {0}")
+    @ValueSource(booleans = {false, true})
+    void piecesAreUploadedAgainAcrossSegments(boolean losesIndexes) throws Exception {
+        try (TestCluster cluster = twoBrokers()) {
+            produce(cluster);
+            Await.until("two pieces are uploaded", WAIT, () -> offset(cluster, OffsetSpec.latestTiered()) == 5);
+            List<Path> pieces = objects(".log");
+            assertThat(pieces).hasSize(2);
+            cluster.stop(2);
+            for (Path object : losesIndexes ? objects(".log", ".index") : pieces) {
+                Files.delete(object);
+            }
+
+            expireLocalSegments(cluster);
+
+            Await.until("the segments are deleted", WAIT, () -> offset(cluster, OffsetSpec.earliestLocal()) >= 6);
+            assertThat(consume(cluster))
+                    .map(String::hashCode)
+                    .isEqualTo(VALUES.stream().map(String::hashCode).toList());
+        }
+    }
+
+    private TestCluster twoBrokers() throws Exception {
+        TestCluster cluster = TestCluster.combined(data, 1).addBroker(2);
+        for (int id : List.of(1, 2)) {
+            cluster.set(id, "remote.log.storage.system.enable", "true")
+                    .set(id, "remote.log.manager.task.interval.ms", "100")
+                    .set(id, "log.segment.bytes", id == 1 ? "1048576" : "1400000")
+                    .set(id, "moldau.store.url", "file:" + Files.createDirectories(data.resolve("store")));
+        }
+        return cluster.start();
+    }
+
+    private static void produce(TestCluster cluster) throws Exception {
+        try (Admin admin = admin(cluster);
+                var producer = new KafkaProducer<>(
+                        Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers()),
+                        new StringSerializer(),
+                        new StringSerializer())) {
+            admin.createTopics(List.of(new NewTopic("orders", Map.of(0, List.of(2, 1)))
+                            .configs(Map.of("remote.storage.enable", "true"))))
+                    .all()
+                    .get();
+            for (String value : VALUES) {
+                producer.send(new ProducerRecord<>("orders", value)).get();
+            }
+        }
+    }
+
+    private static List<String> consume(TestCluster cluster) {
+        try (var consumer = new KafkaConsumer<>(
+                Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers()),
+                new StringDeserializer(),
+                new StringDeserializer())) {
+            consumer.assign(List.of(ORDERS));
+            consumer.seek(ORDERS, 0);
+            var values = new ArrayList<String>();
+            Await.until("the last record is read", WAIT, () -> {
+                consumer.poll(Duration.ofMillis(100)).forEach(it -> values.add(it.value()));
+                return values.size() >= VALUES.size();
+            });
+            return values;
+        }
+    }
+
+    private static void expireLocalSegments(TestCluster cluster) throws Exception {
+        var retention = new AlterConfigOp(new ConfigEntry("local.retention.bytes", "1"), AlterConfigOp.OpType.SET);
+        try (Admin admin = admin(cluster)) {
+            admin.incrementalAlterConfigs(
+                            Map.of(new ConfigResource(ConfigResource.Type.TOPIC, "orders"), List.of(retention)))
+                    .all()
+                    .get();
+        }
+    }
+
+    private List<Path> objects(String... suffixes) throws Exception {
+        try (var files = LiveFiles.walk(data.resolve("store"))) {
+            return files.filter(it -> Stream.of(suffixes).anyMatch(it.toString()::endsWith))
+                    .toList();
+        }
+    }
+
+    private static long offset(TestCluster cluster, OffsetSpec spec) throws Exception {
+        try (Admin admin = admin(cluster)) {
+            return admin.listOffsets(Map.of(ORDERS, spec))
+                    .partitionResult(ORDERS)
+                    .get()
+                    .offset();
+        }
+    }
+
+    private static Admin admin(TestCluster cluster) {
+        return Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
+    }
+}
