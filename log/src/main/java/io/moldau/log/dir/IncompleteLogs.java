@@ -95,7 +95,7 @@ public final class IncompleteLogs {
                 storage.rename(folder, settled);
                 strays.added(logDir);
                 LOG.info(
-                        "A replica that was truncated at a corrupt batch is in sync; its tail is in folder={}",
+                        "A replica that was truncated at a corrupt batch is in sync or removed; its tail is in folder={}",
                         settled);
                 storage.syncDirectory(logDir);
             }
