@@ -17,12 +17,9 @@ import io.moldau.common.Uuid;
 import io.moldau.common.time.Time;
 import io.moldau.common.time.Timer;
 import io.moldau.common.time.TimerTask;
-import io.moldau.log.BatchReader;
 import io.moldau.log.epoch.LeaderEpochHistory;
-import io.moldau.log.scrub.Damage;
 import io.moldau.log.storage.StorageException;
 import io.moldau.wire.protocol.MalformedMessageException;
-import io.moldau.wire.record.DecompressionLimitException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -99,16 +96,12 @@ public final class SharePartition implements PartitionWatcher {
     private static final PartitionWatcher[] NONE = {};
 
     private final Key key;
-    /// Before the portions of a batch that keeps failing begin to shrink.
-    private static final int DELIVERIES_UNTIL_VERIFIED = 2;
-
-    /// The base offset of the batch that was last found readable.
-    private volatile long verifiedBatch = -1;
-
     private final Partition partition;
     private final int leaderEpoch;
     private final Services services;
     private final StoredState stored;
+    private final StateResumption resumption;
+    private final UnreadableBatches unreadable = new UnreadableBatches(this);
     private final DeadLetterBacklog deadLetters;
     private final QueueStandbys standbys;
     private final Consumer<SharePartition> whenOver;
@@ -124,7 +117,6 @@ public final class SharePartition implements PartitionWatcher {
     private volatile QueueSettings queueSettings = QueueSettings.NONE;
 
     private volatile LeaderEpochHistory recentEpochs = LeaderEpochHistory.EMPTY;
-    private volatile @Nullable DivergenceSearch divergence;
     private volatile boolean readsCommitted;
     private volatile @Nullable Object revision;
 
@@ -172,6 +164,7 @@ public final class SharePartition implements PartitionWatcher {
         this.leaderEpoch = partition.leaderEpoch();
         this.services = services;
         this.stored = new StoredState(services.state(), key, leaderEpoch);
+        this.resumption = new StateResumption(key, partition, leaderEpoch, services);
         this.standbys = standbys;
         this.whenOver = whenOver;
         this.deadLetters = new DeadLetterBacklog(
@@ -400,53 +393,15 @@ public final class SharePartition implements PartitionWatcher {
     }
 
     private void beginFromLog(StoredState.Loaded.Found found) {
-        boolean isNew = found.startOffset() < 0;
-        StoredState.Loaded.Found state;
-        long validEnd;
+        StateResumption.Resumed resumed;
         try {
-            state = isNew ? StartOffsets.firstState(found, key.groupId(), partition, services) : found;
-            long logEnd = partition.logEndOffset();
-            LeaderEpochHistory epochs = partition.log().leaderEpochs();
-            WriterPosition writer = state.queue().writtenAt();
-            validEnd = writer == null ? logEnd : writer.validEnd(state.startOffset(), epochs, logEnd);
-            long unverifiedEnd = writer == null || isPlain(wantedSettings(), state)
-                    ? 0
-                    : writer.unverifiedEnd(state.startOffset(), epochs, logEnd, uncleanEpoch());
-            if (writer != null && unverifiedEnd > partition.logStartOffset()) {
-                validEnd = Math.min(validEnd, divergenceInTier(writer, unverifiedEnd));
-            }
-            recentEpochs = WriterPosition.recent(epochs, leaderEpoch, logEnd);
+            resumed = resumption.resume(found, wantedSettings());
         } catch (IOException | ApiException | StorageException | MalformedMessageException e) {
             loadLater(String.valueOf(e.getMessage()));
             return;
         }
-        begin(state, validEnd, isNew);
-    }
-
-    private int uncleanEpoch() {
-        return services.settings().uncleanEpoch(partition.topicPartition());
-    }
-
-    /// @return see [DivergenceSearch#result]
-    /// @throws IOException also while a batch is being downloaded
-    private long divergenceInTier(WriterPosition writer, long end) throws IOException {
-        DivergenceSearch search = divergence;
-        if (search == null) {
-            LOG.info("A work queue waits to compare its state with the tier after an unclean election key={}", key);
-            search = new DivergenceSearch(writer.epochs().latestEpoch(), end);
-            divergence = search;
-        }
-        var reader = QueueReader.ofLeader(partition, services.queues().buffers(), services.counters());
-        if (!search.advance(partition.logStartOffset(), reader::batchAt)) {
-            throw new IOException("a batch is being downloaded");
-        }
-        return search.result();
-    }
-
-    private static boolean isPlain(QueueSettings wanted, StoredState.Loaded.Found found) {
-        return wanted.isPlain()
-                && found.queue().delays() == null
-                && found.queue().parked() == null;
+        recentEpochs = resumed.recentEpochs();
+        begin(resumed.state(), resumed.validEnd(), /* isNew= */ found.startOffset() < 0);
     }
 
     private void loadLater(String reason) {
@@ -476,10 +431,8 @@ public final class SharePartition implements PartitionWatcher {
         QueueSettings wanted = wantedSettings();
         readsCommitted = services.settings().isReadCommitted(key.groupId());
         long logStart = partition.logStartOffset();
-        boolean isPlain = isPlain(wanted, found);
-        // Retention distrusts such a position once the log's epochs no longer reach back to it.
-        boolean outdated =
-                found.queue().writtenAt() instanceof WriterPosition writer && writer.precedes(uncleanEpoch());
+        boolean isPlain = StateResumption.isPlain(wanted, found);
+        boolean outdated = resumption.hasOutdatedPosition(found);
         // A plain group does not update what it stored as a work queue.
         long logEnd = isPlain ? partition.logEndOffset() : validEnd;
         long start = Math.clamp(found.startOffset(), logStart, Math.max(logStart, logEnd));
@@ -673,65 +626,15 @@ public final class SharePartition implements PartitionWatcher {
         return last == null ? Long.MAX_VALUE : last.bytesFor(count);
     }
 
-    /// Whether the first batch that was read has to pass [#verifyOrPassOver] before it is delivered: its header is
-    /// implausible, or it keeps coming back. An unreadable batch would otherwise be tried one offset at a time, for
-    /// as many offsets as it claims.
-    public boolean mustVerify(long readFrom, FetchedRecords read) {
-        if (read.batches().first() == verifiedBatch) {
-            return false;
-        }
-        synchronized (this) {
-            return read.firstIsImplausible()
-                    || (records instanceof InFlightRecords plain
-                            && plain.deliveryCount(readFrom) >= DELIVERIES_UNTIL_VERIFIED);
-        }
+    public UnreadableBatches unreadable() {
+        return unreadable;
     }
 
-    /// Reads the records of the first batch. If they are invalid, the group is done with them. Not on an event loop.
-    ///
-    /// @return whether the batch can be delivered
-    /// @throws ApiException if there is no memory for it now
-    public boolean verifyOrPassOver(long readFrom, FetchedRecords read) throws IOException {
-        FetchedBatches.Batch first = read.batches().batches().getFirst();
-        try {
-            read.verifyFirst(new BatchReader(partition.log().recordMemory().decompression()));
-        } catch (DecompressionLimitException e) {
-            // A consumer may have more memory than this node.
-            LOG.debug("A batch is delivered unverified key={} offset={} reason={}", key, first.first(), e.getMessage());
-        } catch (MalformedMessageException e) {
-            LOG.warn(
-                    "A share group skips an unreadable batch key={} offsets={}-{} reason={}",
-                    key,
-                    first.first(),
-                    first.last(),
-                    e.getMessage());
-            passOver(readFrom, first.last());
-            return false;
-        }
-        verifiedBatch = first.first();
-        return true;
+    synchronized int deliveryCount(long offset) {
+        return records instanceof InFlightRecords plain ? plain.deliveryCount(offset) : 0;
     }
 
-    /// Skips a corrupt range without an intact batch, since a share group cannot seek. Not on an event loop.
-    ///
-    /// @return whether there was one at that offset
-    public boolean passOverLost(long readFrom) throws IOException {
-        Damage range = LostRecords.at(partition, readFrom);
-        if (range == null) {
-            return false;
-        }
-        long last = Math.min(range.toOffset(), partition.highWatermark()) - 1;
-        LOG.error(
-                "A share group skips corrupt records key={} offsets={}-{} reason={}",
-                key,
-                readFrom,
-                last,
-                range.what());
-        passOver(readFrom, last);
-        return true;
-    }
-
-    private void passOver(long readFrom, long last) {
+    void passOver(long readFrom, long last) {
         synchronized (this) {
             if (!(records instanceof InFlightRecords plain) || over) {
                 return;

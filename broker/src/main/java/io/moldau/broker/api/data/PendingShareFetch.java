@@ -425,7 +425,8 @@ final class PendingShareFetch implements PartitionWatcher {
     private void readFailed(Source source, Errors error, boolean onEventLoop) throws IOException {
         if (error == Errors.CORRUPT_MESSAGE && onEventLoop) {
             needsReader = true;
-        } else if (error == Errors.CORRUPT_MESSAGE && source.share().passOverLost(source.from())) {
+        } else if (error == Errors.CORRUPT_MESSAGE
+                && source.share().unreadable().passOverLost(source.from())) {
             passedOver = true;
         } else {
             answer.failed(source.id(), error, "the log cannot be read");
@@ -435,13 +436,13 @@ final class PendingShareFetch implements PartitionWatcher {
     /// Releases the records if they are not.
     private boolean isDeliverable(Read read, boolean onEventLoop) {
         Source source = read.source();
-        if (!source.share().mustVerify(source.from(), read.records())) {
+        if (!source.share().unreadable().mustVerify(source.from(), read.records())) {
             return true;
         }
         try {
             if (onEventLoop) {
                 needsReader = true;
-            } else if (source.share().verifyOrPassOver(source.from(), read.records())) {
+            } else if (source.share().unreadable().verifyOrPassOver(source.from(), read.records())) {
                 return true;
             } else {
                 passedOver = true;
