@@ -16,6 +16,7 @@ import io.moldau.common.time.Timer;
 import io.moldau.metadata.image.MetadataImage;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
 
 /// What every component is given. Thread-safe.
@@ -55,8 +56,16 @@ public record NodeContext(
 
     /// A rate-limited log at INFO, which reports what it has suppressed when the node stops.
     public EventLog eventLog(Class<?> logger) {
-        return closings.opened(
-                logger.getSimpleName(), new EventLog(time(), timer(), LoggerFactory.getLogger(logger)::info));
+        return eventLog(logger, LoggerFactory.getLogger(logger)::info);
+    }
+
+    /// The same at WARN.
+    public EventLog warningLog(Class<?> logger) {
+        return eventLog(logger, LoggerFactory.getLogger(logger)::warn);
+    }
+
+    private EventLog eventLog(Class<?> logger, Consumer<String> out) {
+        return closings.opened(logger.getSimpleName(), new EventLog(time(), timer(), out));
     }
 
     public Time time() {

@@ -104,6 +104,7 @@ public final class SharePartition implements PartitionWatcher {
     private final UnreadableBatches unreadable = new UnreadableBatches(this);
     private final DeadLetterBacklog deadLetters;
     private final QueueStandbys standbys;
+    private final StateFailures failures;
     private final Consumer<SharePartition> whenOver;
 
     // Guarded by this.
@@ -158,6 +159,7 @@ public final class SharePartition implements PartitionWatcher {
             Partition partition,
             Services services,
             QueueStandbys standbys,
+            StateFailures failures,
             Consumer<SharePartition> whenOver) {
         this.key = key;
         this.partition = partition;
@@ -166,6 +168,7 @@ public final class SharePartition implements PartitionWatcher {
         this.stored = new StoredState(services.state(), key, leaderEpoch);
         this.resumption = new StateResumption(key, partition, leaderEpoch, services);
         this.standbys = standbys;
+        this.failures = failures;
         this.whenOver = whenOver;
         this.deadLetters = new DeadLetterBacklog(
                 new DeadLetterBacklog.Owner(
@@ -383,7 +386,7 @@ public final class SharePartition implements PartitionWatcher {
             case StoredState.Loaded.Found found -> services.background().execute(() -> beginFromLog(found));
             case StoredState.Loaded.Later later -> loadLater(later.reason());
             case StoredState.Loaded.Failed failed -> {
-                LOG.warn("No share state key={} error={} reason={}", key, failed.error(), failed.reason());
+                failures.readFailed(key.groupId(), partition.topicPartition(), failed.error(), failed.reason());
                 synchronized (this) {
                     failure = new Answer(failed.error(), failed.reason());
                 }
@@ -547,7 +550,7 @@ public final class SharePartition implements PartitionWatcher {
             }
         }
         if (answer.error() != Errors.NONE) {
-            LOG.warn("Share state not written key={} error={} reason={}", key, answer.error(), answer.message());
+            failures.writeFailed(key.groupId(), partition.topicPartition(), answer.error(), answer.message());
         }
         now.forEach(it -> it.answer().complete(answer));
         if (StoredState.isFenced(answer.error())) {

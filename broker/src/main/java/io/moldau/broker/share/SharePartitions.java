@@ -27,9 +27,11 @@ public final class SharePartitions implements AutoCloseable {
     private final SharePartition.Services services;
     private final ConcurrentHashMap<SharePartition.Key, SharePartition> all = new ConcurrentHashMap<>();
     private final QueueStandbys standbys;
+    private final StateFailures failures;
 
-    public SharePartitions(SharePartition.Services services) {
+    public SharePartitions(SharePartition.Services services, StateFailures failures) {
         this.services = services;
+        this.failures = failures;
         this.standbys = new QueueStandbys(services);
     }
 
@@ -46,7 +48,9 @@ public final class SharePartitions implements AutoCloseable {
         var key = key(groupId, partition);
         while (partition.isLeader()) {
             SharePartition found = all.computeIfAbsent(
-                    key, it -> new SharePartition(it, partition, services, standbys, over -> all.remove(it, over)));
+                    key,
+                    it -> new SharePartition(
+                            it, partition, services, standbys, failures, over -> all.remove(it, over)));
             if (found.enter()) {
                 return found;
             }

@@ -4,6 +4,7 @@ import io.moldau.broker.api.data.DataApis;
 import io.moldau.broker.component.Component;
 import io.moldau.broker.component.NodeContext;
 import io.moldau.broker.config.GroupKeys;
+import io.moldau.broker.events.ShareStateLog;
 import io.moldau.broker.request.RequestRouter;
 import io.moldau.broker.share.DeadLetterTopic;
 import io.moldau.broker.share.QueuePartition;
@@ -41,25 +42,18 @@ public final class ShareDeliveryComponent implements Component {
                 node.platform().buffers(),
                 node.hazards(),
                 node.background()));
-        SharePartitions partitions = node.closings()
-                .opened(
-                        "share partitions",
-                        new SharePartitions(new SharePartition.Services(
-                                state,
-                                settings,
-                                letters,
-                                counters,
-                                node.time(),
-                                node.timer(),
-                                node.background(),
-                                new QueuePartition.Services(
-                                        node.platform().memory().share(MemoryUse.QUEUE_WINDOWS),
-                                        new WindowReserve(
-                                                node.platform().memory().share(MemoryUse.QUEUE_RESERVE)),
-                                        node.platform().memory().share(MemoryUse.DELAYED_RECORDS),
-                                        node.platform().buffers(),
-                                        node.platform().random(),
-                                        counters))));
+        var queues = new QueuePartition.Services(
+                node.platform().memory().share(MemoryUse.QUEUE_WINDOWS),
+                new WindowReserve(node.platform().memory().share(MemoryUse.QUEUE_RESERVE)),
+                node.platform().memory().share(MemoryUse.DELAYED_RECORDS),
+                node.platform().buffers(),
+                node.platform().random(),
+                counters);
+        var services = new SharePartition.Services(
+                state, settings, letters, counters, node.time(), node.timer(), node.background(), queues);
+        var failures = new ShareStateLog(node.warningLog(ShareStateLog.class));
+        SharePartitions partitions =
+                node.closings().opened("share partitions", new SharePartitions(services, failures));
         this.sessions = node.closings()
                 .opened(
                         "share sessions",

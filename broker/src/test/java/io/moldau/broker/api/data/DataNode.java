@@ -3,6 +3,8 @@ package io.moldau.broker.api.data;
 import io.moldau.broker.api.transaction.TransactionApis;
 import io.moldau.broker.coordinator.transaction.IdleTransactions;
 import io.moldau.broker.coordinator.transaction.ProducerIds;
+import io.moldau.broker.events.EventLog;
+import io.moldau.broker.events.ShareStateLog;
 import io.moldau.broker.net.Access;
 import io.moldau.broker.net.EventLoops;
 import io.moldau.broker.net.ListenerConfig;
@@ -82,6 +84,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -113,6 +116,7 @@ public final class DataNode implements AutoCloseable {
     final TestShareSettings shareSettings = new TestShareSettings();
     final KeptLetters letters = new KeptLetters();
     final SharePartitions sharePartitions;
+    final List<String> shareWarnings = new CopyOnWriteArrayList<>();
     final ShareSessions shareSessions;
     private final TimerThread timer;
     private volatile MetadataImage image = MetadataImage.EMPTY;
@@ -221,8 +225,10 @@ public final class DataNode implements AutoCloseable {
                 memory,
                 new Random(1),
                 counters);
-        sharePartitions = new SharePartitions(new SharePartition.Services(
-                shareState, shareSettings, letters, counters, time, timer, diskThreads, queues));
+        sharePartitions = new SharePartitions(
+                new SharePartition.Services(
+                        shareState, shareSettings, letters, counters, time, timer, diskThreads, queues),
+                new ShareStateLog(new EventLog(time, timer, shareWarnings::add)));
         shareSessions = new ShareSessions(sessionSlots, sharePartitions);
         var services = new DataApis.Services(
                 partitions,

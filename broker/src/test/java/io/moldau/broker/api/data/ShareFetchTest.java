@@ -696,6 +696,18 @@ class ShareFetchTest {
     }
 
     @Test
+    void aConsumerThatRetriesWithoutStateDoesNotFloodTheLog() {
+        node.shareState.fail(Errors.GROUP_ID_NOT_FOUND);
+
+        for (int epoch = 0; epoch < 100; epoch++) {
+            assertThat(Errors.forCode(only(call(request("a", epoch))).errorCode()))
+                    .isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        }
+
+        assertThat(node.shareWarnings).hasSize(20).allMatch(it -> it.startsWith("No share state group="));
+    }
+
+    @Test
     void errorsOfPartitionsAreToldAtOnce() {
         var unknown = request("a", 0);
         unknown.topics().getFirst().setTopicId(new Uuid(1, 2));
