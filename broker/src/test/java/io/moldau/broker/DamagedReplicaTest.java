@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.DoubleAdder;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -166,6 +167,13 @@ class DamagedReplicaTest {
                     "the repair",
                     Duration.ofSeconds(45),
                     () -> Arrays.equals(Files.readAllBytes(records("alone-0")), intact));
+            await(() -> {
+                var verified = new DoubleAdder();
+                cluster.node(DAMAGED)
+                        .report((name, value, _) ->
+                                verified.add(name.equals("moldau_log_idle_session_verified_bytes_total") ? value : 0));
+                return verified.sum() > 0;
+            });
         }
     }
 

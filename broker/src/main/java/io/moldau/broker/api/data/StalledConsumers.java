@@ -13,6 +13,7 @@ import io.moldau.log.storage.StorageException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +38,7 @@ public final class StalledConsumers implements Task {
     private final FetchSessions sessions;
     private final PartitionRegistry partitions;
     private final Time time;
+    private final LongAdder verifiedBytes = new LongAdder();
 
     /// Sessions that were last used up to then have been checked.
     private long checkedUpToNanos;
@@ -48,6 +50,11 @@ public final class StalledConsumers implements Task {
         this.checkedUpToNanos = time.nanoseconds() - IDLE_NANOS;
     }
 
+    /// Any thread.
+    public long verifiedBytes() {
+        return verifiedBytes.sum();
+    }
+
     @Override
     public long step(Pace pace) {
         long from = checkedUpToNanos;
@@ -56,6 +63,7 @@ public final class StalledConsumers implements Task {
             int left = MAX_BYTES_PER_SESSION;
             for (Sent sent : lastSent(session)) {
                 int bytes = verify(sent, left);
+                verifiedBytes.add(bytes);
                 if (!pace.pause(TimeUnit.SECONDS.toNanos(bytes) / BYTES_PER_SECOND)) {
                     return INTERVAL_NANOS;
                 }

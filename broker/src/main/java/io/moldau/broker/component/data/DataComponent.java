@@ -7,6 +7,7 @@ import io.moldau.broker.api.data.ReadReplicas;
 import io.moldau.broker.api.data.StalledConsumers;
 import io.moldau.broker.api.transaction.DescribeProducersHandler;
 import io.moldau.broker.component.Component;
+import io.moldau.broker.component.MetricValues;
 import io.moldau.broker.component.NodeContext;
 import io.moldau.broker.component.Platform;
 import io.moldau.broker.config.NetworkKeys;
@@ -28,6 +29,7 @@ public final class DataComponent implements Component {
 
     private final NodeContext node;
     private final DataApis.Services services;
+    private final StalledConsumers stalled;
 
     public DataComponent(NodeContext node, PartitionRegistry partitions, TransactionVerification verification) {
         this.node = node;
@@ -49,6 +51,7 @@ public final class DataComponent implements Component {
                         .pool("decompression", Math.max(2, Runtime.getRuntime().availableProcessors() / 2)),
                 node.tasks().pool("delete-records", config.get(NetworkKeys.BACKGROUND_THREADS)),
                 DeletionStore.of(platform::controller, node::image));
+        this.stalled = new StalledConsumers(services.sessions(), partitions, node.time());
     }
 
     /// Which replica a consumer is sent to: the one in its rack, if racks are set (KIP-392).
@@ -65,9 +68,15 @@ public final class DataComponent implements Component {
 
     @Override
     public void start() {
-        var check = new StalledConsumers(services.sessions(), services.partitions(), node.time());
         node.closings()
-                .add("stalled consumers", node.tasks().start("stalled-consumers", "check of stalled consumers", check));
+                .add(
+                        "stalled consumers",
+                        node.tasks().start("stalled-consumers", "check of stalled consumers", stalled));
+    }
+
+    @Override
+    public void report(MetricValues metrics) {
+        metrics.add("moldau_log_idle_session_verified_bytes_total", stalled.verifiedBytes());
     }
 
     @Override

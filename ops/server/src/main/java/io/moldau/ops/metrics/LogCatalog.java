@@ -108,6 +108,9 @@ final class LogCatalog {
             counter("moldau_log_segments_mended_total", "Corrupt segments repaired from another replica.");
     static final MetricDefinition SCRUBBED =
             counter("moldau_log_scrubbed_bytes_total", "Bytes of logs that the scrub has verified.");
+    static final MetricDefinition IDLE_SESSION_VERIFIED = counter(
+            "moldau_log_idle_session_verified_bytes_total",
+            "Bytes that were read again and found intact because their consumer stopped fetching for 10 s.");
     static final MetricDefinition LOCK_CONTENDED =
             counter("moldau_log_append_lock_contended_total", "Lock contention on a log; should be rare.");
     static final MetricDefinition OFFLINE_DIRECTORIES =
@@ -171,6 +174,7 @@ final class LogCatalog {
             DAMAGES_HOPELESS,
             SEGMENTS_MENDED,
             SCRUBBED,
+            IDLE_SESSION_VERIFIED,
             LOCK_CONTENDED,
             OFFLINE_DIRECTORIES,
             DIRECTORY_USABLE,
