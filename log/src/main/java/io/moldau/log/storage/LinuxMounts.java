@@ -1,15 +1,22 @@
 package io.moldau.log.storage;
 
 import java.io.IOException;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// Identifies a mount of an ext4 or XFS file system.
+/// Identifies a mount of an ext4, XFS or Btrfs file system.
 ///
 /// Linux creates `/sys/fs/TYPE/DEVICE` when it mounts a device, with an inode number that it does not reuse. Unlike the
 /// ids in `mountinfo`, that number is the same in every container, so a container's restart does not change it.
 final class LinuxMounts {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LinuxMounts.class);
 
     private static final Path SYSFS = Path.of("/sys");
     private static final List<String> TYPES = List.of("ext4", "xfs");
@@ -18,9 +25,49 @@ final class LinuxMounts {
 
     /// Empty for another file system, or without access to sysfs.
     static String idOf(Path directory) throws IOException {
-        return directory.getFileSystem().supportedFileAttributeViews().contains("unix")
-                ? idOf(SYSFS, (Long) Files.getAttribute(directory, "unix:dev"))
-                : "";
+        if (!directory.getFileSystem().supportedFileAttributeViews().contains("unix")) {
+            return "";
+        }
+        String id = idOf(SYSFS, (Long) Files.getAttribute(directory, "unix:dev"));
+        return id.isEmpty() && btrfsSource(directory) instanceof Path source ? btrfsIdOf(SYSFS, source) : id;
+    }
+
+    private static @Nullable Path btrfsSource(Path directory) {
+        try {
+            FileStore store = Files.getFileStore(directory);
+            return store.type().equals("btrfs") ? Path.of(store.name()) : null;
+        } catch (IOException e) {
+            // As in a chroot, where the mount table lacks the directory.
+            LOG.debug("The file system is unknown path={}", directory, e);
+            return null;
+        }
+    }
+
+    /// Btrfs names its folder after the file system's id, and its files have the number of no block device.
+    ///
+    /// @param source the device in the mount table; a container need not have that file
+    static String btrfsIdOf(Path sysfs, Path source) throws IOException {
+        String name = String.valueOf(source.getFileName());
+        for (Path mount : entriesOf(sysfs.resolve("fs/btrfs"))) {
+            for (Path member : entriesOf(mount.resolve("devices"))) {
+                Path mapperName = member.resolve("dm/name");
+                if (member.endsWith(name)
+                        || (Files.isReadable(mapperName)
+                                && Files.readString(mapperName).strip().equals(name))) {
+                    return Files.getAttribute(mount, "unix:ino").toString();
+                }
+            }
+        }
+        return "";
+    }
+
+    private static List<Path> entriesOf(Path folder) throws IOException {
+        if (!Files.isDirectory(folder) || !Files.isReadable(folder)) {
+            return List.of();
+        }
+        try (Stream<Path> entries = Files.list(folder)) {
+            return entries.toList();
+        }
     }
 
     /// @param device as in `makedev(3)`

@@ -37,4 +37,29 @@ class LinuxMountsTest {
         Files.createDirectory(mount);
         assertThat(LinuxMounts.idOf(sysfs, DEVICE)).isNotEmpty().isNotEqualTo(first);
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/dev/sdb1", "/dev/mapper/data"})
+    void anotherMountOfBtrfsHasAnotherId(String device) throws IOException {
+        Path source = Path.of(device);
+        Files.createDirectories(sysfs.resolve("fs/btrfs/features"));
+        Files.createDirectories(sysfs.resolve("fs/btrfs/other/devices/sdb"));
+        assertThat(LinuxMounts.btrfsIdOf(sysfs, source)).as("not mounted").isEmpty();
+
+        Path mount = mountBtrfs();
+        String first = LinuxMounts.btrfsIdOf(sysfs, source);
+        assertThat(LinuxMounts.btrfsIdOf(sysfs, source)).isNotEmpty().isEqualTo(first);
+
+        Files.move(mount, sysfs.resolve("unmounted"));
+        mountBtrfs();
+        assertThat(LinuxMounts.btrfsIdOf(sysfs, source)).isNotEmpty().isNotEqualTo(first);
+    }
+
+    private Path mountBtrfs() throws IOException {
+        Path mount = sysfs.resolve("fs/btrfs/ours");
+        Files.createDirectories(mount.resolve("devices/sdb1"));
+        Files.writeString(
+                Files.createDirectories(mount.resolve("devices/dm-3/dm")).resolve("name"), "data\n");
+        return mount;
+    }
 }
