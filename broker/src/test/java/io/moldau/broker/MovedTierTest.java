@@ -1,8 +1,11 @@
 package io.moldau.broker;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.common.hazard.Hazard;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.TierPointer;
 import io.moldau.testing.Await;
 import io.moldau.testing.LiveFiles;
 import io.moldau.testing.Part;
@@ -197,24 +200,40 @@ class MovedTierTest {
     /// To a broker with outdated metadata, a purge of the topic looks the same.
     @Test
     void piecesThatAreLostWithTheirManifestReturnOnlyAfterACommit() throws Exception {
-        loseObjectsThatTheLeaderHasRead(".manifest", ".index", ".log");
-        Await.until(
-                "the loss is reported, or repaired",
-                WAIT,
-                () -> stall().filter(it -> it.contains(".index")).isPresent()
-                        || !objects(".index").isEmpty());
-        Await.until("the manifest is back", WAIT, () -> !objects(".manifest").isEmpty());
+        loseObjectsThatTheLeaderHasRead();
+        long generation = pointer().generation();
+
+        delete(".manifest", ".index", ".log");
+
+        Await.until("a piece is back", WAIT, () -> !objects(".index").isEmpty());
+        assertThat(pointer().generation()).isGreaterThan(generation);
         expireLocalSegments();
-        double before = errors();
-        Await.until(
-                "further steps",
-                WAIT,
-                () -> errors() > before + 1 || !objects(".index").isEmpty());
-        assertThat(objects(".index")).isEmpty();
+        Await.until("the local segments are deleted", WAIT, () -> offset(OffsetSpec.earliestLocal()) >= 4);
+        Await.until("no hazard", WAIT, () -> stall().isEmpty());
+        assertAllRecordsAreRead();
+    }
 
-        uploadThirdSegment();
+    private TierPointer pointer() {
+        MetadataImage image = cluster.node(1).metadata().image();
+        return requireNonNull(image.tiers()
+                .pointers(requireNonNull(image.topics().topic("orders")).id())
+                .get(0));
+    }
 
-        Await.until("the pieces are back", WAIT, () -> objects(".index").size() == 3);
+    @Test
+    void aTopicIsUploadedAgainAfterItsTieringWasSwitchedOff() throws Exception {
+        Await.until("a hazard", WAIT, () -> stall().isPresent());
+        assertThat(stall().orElseThrow()).contains("Upload a topic again").doesNotContain("follower");
+
+        configure("remote.log.delete.on.disable", "true");
+        configure("remote.storage.enable", "false");
+        Await.until("the tier is empty", WAIT, () -> !pointer().hasRecords());
+        configure("remote.storage.enable", "true");
+
+        expireLocalSegments();
+        Await.until("the local segments are deleted", WAIT, () -> offset(OffsetSpec.earliestLocal()) >= 4);
+        Await.until("no hazard", WAIT, () -> stall().isEmpty());
+        assertAllRecordsAreRead();
     }
 
     private void assertAllRecordsAreRead() {
@@ -360,10 +379,14 @@ class MovedTierTest {
     }
 
     private void expireLocalSegments() throws Exception {
-        var retention = new AlterConfigOp(new ConfigEntry("local.retention.bytes", "1"), AlterConfigOp.OpType.SET);
+        configure("local.retention.bytes", "1");
+    }
+
+    private void configure(String key, String value) throws Exception {
+        var change = new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
         try (Admin admin = admin()) {
             admin.incrementalAlterConfigs(
-                            Map.of(new ConfigResource(ConfigResource.Type.TOPIC, "orders"), List.of(retention)))
+                            Map.of(new ConfigResource(ConfigResource.Type.TOPIC, "orders"), List.of(change)))
                     .all()
                     .get();
         }

@@ -344,7 +344,7 @@ final class TierLeader {
             }
             throwRebuildFailure();
             String remedy = isDeleted
-                    ? new TierObjects(tiers.objects(), prefix, tier).remedy(tier.endOffset())
+                    ? new TierObjects(tiers.objects(), prefix, tier).remedy(tier.endOffset(), /* isPiece= */ false)
                     : " Restore that object, or move it out of the store so that it is derived from the pieces, or give"
                             + " up the offsets below " + tier.endOffset() + " with DeleteRecords.";
             throw new StoreException(failure.kind(), failure.getMessage() + remedy, failure);
@@ -443,7 +443,9 @@ final class TierLeader {
             return propose(
                     tier, start, new Uploaded(uploaded, log.leaderEpochs().epochForOffset(end - 1)), image);
         }
-        if (manifest.pieceFor(start) > 0) {
+        // The repair of a piece waits for a commit, and the next upload can be days away.
+        boolean repairWaits = missingObject != null && mayBePurged(tier) && settings.copying() && !ownership.isShared();
+        if (manifest.pieceFor(start) > 0 || repairWaits) {
             return propose(tier, start, null, image);
         }
         if (start > tier.startOffset()) {

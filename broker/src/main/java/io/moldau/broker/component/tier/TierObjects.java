@@ -28,9 +28,11 @@ record TierObjects(ObjectStore objects, String prefix, TierPointer tier) {
     /// @param verified receives the end of each piece that the store has, in order
     void verify(long from, long to, LongConsumer verified) throws StoreException {
         long end = tier.endOffset();
+        boolean isPiece = false;
         try {
             for (Piece piece : piecesFrom(TierManifest.of(objects, prefix, tier), from)) {
                 end = piece.endOffset();
+                isPiece = true;
                 Pieces.index(objects, prefix + piece.name());
                 if (piece.sizeInBytes() > 0) {
                     String key = Pieces.recordsKey(prefix + piece.name());
@@ -42,7 +44,7 @@ record TierObjects(ObjectStore objects, String prefix, TierPointer tier) {
                 }
             }
         } catch (StoreException e) {
-            throw TierLeader.isLoss(e) ? new StoreException(e.kind(), e.getMessage() + remedy(end), e) : e;
+            throw TierLeader.isLoss(e) ? new StoreException(e.kind(), e.getMessage() + remedy(end, isPiece), e) : e;
         }
     }
 
@@ -73,14 +75,17 @@ record TierObjects(ObjectStore objects, String prefix, TierPointer tier) {
     /// The cause and the remedy for a result of [#firstMissing].
     String describeMissing(Needed object) {
         return "Object '" + prefix + object.name() + "' is missing or incomplete in " + objects.location() + "."
-                + remedy(object.endOffset());
+                + remedy(object.endOffset(), !object.name().equals(tier.manifest()));
     }
 
-    String remedy(long endOffset) {
+    /// @param isPiece false for the manifest, without which no leader can upload a piece again
+    String remedy(long endOffset, boolean isPiece) {
         return " If moldau.store.url has changed, copy all objects under " + prefix.substring(0, prefix.indexOf('/'))
-                + "/ from the old store, and do not empty it before. If a follower still has those records, make it"
-                + " the leader, which uploads them again. Otherwise restore that object, or give up the"
-                + " offsets below " + endOffset + " with DeleteRecords.";
+                + "/ from the old store, and do not empty it before."
+                + (isPiece ? " If a follower still has those records and uploads are on, make it the leader." : "")
+                + " Otherwise restore that object. If all records of the topic are still local, see \"Upload a topic"
+                + " again\" in tiered-storage.md. As a last resort, give up the offsets below " + endOffset
+                + " with DeleteRecords, which also deletes their local copies.";
     }
 
     private static List<Piece> piecesFrom(TierManifest manifest, long offset) {
