@@ -1,14 +1,11 @@
 package io.moldau.log.storage;
 
 import java.io.IOException;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Identifies a mount of an ext4, XFS or Btrfs file system.
 ///
@@ -16,9 +13,8 @@ import org.slf4j.LoggerFactory;
 /// ids in `mountinfo`, that number is the same in every container, so a container's restart does not change it.
 final class LinuxMounts {
 
-    private static final Logger LOG = LoggerFactory.getLogger(LinuxMounts.class);
-
     private static final Path SYSFS = Path.of("/sys");
+    private static final Path MOUNT_INFO = Path.of("/proc/self/mountinfo");
     private static final List<String> TYPES = List.of("ext4", "xfs");
 
     private LinuxMounts() {}
@@ -32,22 +28,25 @@ final class LinuxMounts {
         return id.isEmpty() && btrfsSource(directory) instanceof Path source ? btrfsIdOf(SYSFS, source) : id;
     }
 
-    private static @Nullable Path btrfsSource(Path directory) {
-        try {
-            FileStore store = Files.getFileStore(directory);
-            return store.type().equals("btrfs") ? Path.of(store.name()) : null;
-        } catch (IOException e) {
-            // As in a chroot, where the mount table lacks the directory.
-            LOG.debug("The file system is unknown path={}", directory, e);
+    static boolean isOnBtrfs(Path path) throws IOException {
+        return btrfsSource(path) != null;
+    }
+
+    private static @Nullable Path btrfsSource(Path path) throws IOException {
+        if (!Files.isReadable(MOUNT_INFO)) {
             return null;
         }
+        return MountEntry.find(Files.readAllBytes(MOUNT_INFO), path.toRealPath().toString())
+                .filter(it -> it.type().equals("btrfs"))
+                .map(it -> Path.of(it.source()))
+                .orElse(null);
     }
 
     /// Btrfs names its folder after the file system's id, and its files have the number of no block device.
     ///
-    /// @param source the device in the mount table; a container need not have that file
+    /// @param source the device or a link to it; a container need not have that file
     static String btrfsIdOf(Path sysfs, Path source) throws IOException {
-        String name = String.valueOf(source.getFileName());
+        String name = String.valueOf((Files.exists(source) ? source.toRealPath() : source).getFileName());
         for (Path mount : entriesOf(sysfs.resolve("fs/btrfs"))) {
             for (Path member : entriesOf(mount.resolve("devices"))) {
                 Path mapperName = member.resolve("dm/name");

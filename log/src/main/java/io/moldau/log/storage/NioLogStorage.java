@@ -154,7 +154,9 @@ public final class NioLogStorage implements LogStorage {
         }
         // Inode numbers are reused. Without creation times the JDK reports the last modification, which changes.
         var parent = Files.readAttributes(LogStorage.parent(path), BasicFileAttributes.class);
-        boolean hasCreationTimes = !parent.creationTime().equals(parent.lastModifiedTime());
+        // Btrfs on kernels from before mid-2025 resets them when it replays its log after a power loss.
+        boolean hasCreationTimes =
+                !parent.creationTime().equals(parent.lastModifiedTime()) && !LinuxMounts.isOnBtrfs(path);
         var attributes = Files.readAttributes(path, "unix:ino,creationTime");
         return attributes.get("ino") + "/" + (hasCreationTimes ? attributes.get("creationTime") : "");
     }

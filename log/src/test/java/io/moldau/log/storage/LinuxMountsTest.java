@@ -39,9 +39,10 @@ class LinuxMountsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/dev/sdb1", "/dev/mapper/data"})
+    @ValueSource(strings = {"dev/sdb1", "dev/mapper/data", "by-label"})
     void anotherMountOfBtrfsHasAnotherId(String device) throws IOException {
-        Path source = Path.of(device);
+        Files.createSymbolicLink(sysfs.resolve("by-label"), Files.createFile(sysfs.resolve("sdb1")));
+        Path source = sysfs.resolve(device);
         Files.createDirectories(sysfs.resolve("fs/btrfs/features"));
         Files.createDirectories(sysfs.resolve("fs/btrfs/other/devices/sdb"));
         assertThat(LinuxMounts.btrfsIdOf(sysfs, source)).as("not mounted").isEmpty();
