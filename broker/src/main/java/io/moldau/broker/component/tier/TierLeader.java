@@ -85,6 +85,9 @@ final class TierLeader {
     /// When a step may follow one that failed. Each attempt at an upload reads the whole segment.
     long nextAttemptNanos;
 
+    /// When a repair may follow one that uploaded nothing. Each attempt lists the store.
+    long nextRepairNanos;
+
     /// What the last listing lacked, with the remedy. Any thread may read it.
     volatile @Nullable String missingObject;
 
@@ -109,6 +112,7 @@ final class TierLeader {
         this.gate = gate;
         this.nextRollNanos = node.time().nanoseconds();
         this.nextAttemptNanos = nextRollNanos;
+        this.nextRepairNanos = nextRollNanos;
         this.node = node;
         this.tiers = tiers;
         this.ownership = ownership;

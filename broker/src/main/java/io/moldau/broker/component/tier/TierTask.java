@@ -252,11 +252,16 @@ final class TierTask implements Task {
             return;
         }
         TierPointer tier = settings.pointer(partition.topicPartition().partition());
-        if (ownership.isShared() || leader.mayBePurged(tier)) {
+        long now = node.time().nanoseconds();
+        if (ownership.isShared() || leader.mayBePurged(tier) || now - leader.nextRepairNanos < 0) {
             return;
         }
+        leader.nextRepairNanos = now + intervalNanos;
         try {
-            busy |= tier.hasRecords() && new PieceRepair(tiers, quota, partition, tier).repairNext(corruptOffset);
+            if (tier.hasRecords() && new PieceRepair(tiers, quota, partition, tier).repairNext(corruptOffset)) {
+                leader.nextRepairNanos = now;
+                busy = true;
+            }
         } catch (StoreException | IOException | ApiException e) {
             failed(partition, e);
         }
