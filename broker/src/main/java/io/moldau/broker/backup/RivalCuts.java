@@ -43,15 +43,36 @@ public record RivalCuts(CutName newest, List<CutName> others) {
         RivalCuts earlier = among(store, upToChosen);
         if (!earlier.isEmpty()
                 || upToChosen.size() >= cuts.size()
-                || !among(store, cuts).involves(chosen)) {
+                || !(among(store, cuts).involves(chosen) || precedesFork(store, chosen, cuts))) {
             return earlier;
         }
-        return new RivalCuts(
-                chosen,
-                upToChosen.stream()
-                        .filter(cut -> !cut.sharesActivation(chosen))
-                        .limit(1)
-                        .toList());
+        // A copy can have had elections, so any earlier activation may be the original's last.
+        var others = new ArrayList<CutName>();
+        for (CutName cut : upToChosen) {
+            if (others.size() <= MAX_NAMED
+                    && !cut.sharesActivation(chosen)
+                    && others.stream().noneMatch(cut::sharesActivation)) {
+                others.add(cut);
+            }
+        }
+        return new RivalCuts(chosen, others);
+    }
+
+    /// Whether a history ends within a week after the cut, which may then belong to it.
+    private static boolean precedesFork(BackupStore store, CutName chosen, List<CutName> cuts) throws StoreException {
+        int comparisons = 0;
+        for (int i = cuts.size() - 1; i > 0 && comparisons < MAX_COMPARISONS; i--) {
+            CutName older = cuts.get(i);
+            CutName next = cuts.get(i - 1);
+            long afterMs = older.timeMs() - chosen.timeMs();
+            if (afterMs >= 0 && afterMs <= CutHistories.RECENT_MS && !older.sharesActivation(next)) {
+                comparisons++;
+                if (DivergedCuts.diverge(store, older, next)) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     private boolean involves(CutName cut) {

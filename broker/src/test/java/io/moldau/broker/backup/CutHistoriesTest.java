@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A cut a day, oldest first. A letter names its activation, a capital is an incomplete cut, and a dot is no cut. All
 /// cuts have the same records, so only the names are evidence.
@@ -61,6 +62,7 @@ class CutHistoriesTest {
     @CsvSource(textBlock = """
             aba,   1, 0,  a copy's cut before the original's next one
             aabab, 2, 1,  the same after several cuts
+            abca,  2, 1 0, the copy has had an election
             aabab, 1, '', no other cut is that old
             ccdaba, 2, '', before the snapshot's activation
             aabbc, 3, '', failovers
@@ -75,6 +77,19 @@ class CutHistoriesTest {
                         " ", days(RivalCuts.of(store, chosen, store.cuts()).others())))
                 .as(why)
                 .isEqualTo(rivals);
+    }
+
+    @ParameterizedTest(name = "the original continues on day {0}")
+    @ValueSource(ints = {3, 30})
+    void aRestoreToAPointInTimeSeesALaterFork(int day) throws Exception {
+        writeEndingAt(0, "a", 10);
+        writeEndingAt(1, "b", 20);
+        writeEndingAt(2, "c", 30);
+        writeEndingAt(day, "d", 15);
+        writeEndingAt(day + 9, "d", 40);
+        CutName chosen = store.cuts().reversed().get(1);
+
+        assertThat(days(RivalCuts.of(store, chosen, store.cuts()).others())).containsExactly("0");
     }
 
     @Test
