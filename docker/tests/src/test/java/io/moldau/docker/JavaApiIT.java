@@ -2,6 +2,7 @@ package io.moldau.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.common.MoldauVersion;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
 import japicmp.cmp.JApiCmpArchive;
@@ -13,6 +14,7 @@ import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibility;
 import java.io.File;
 import java.io.IOException;
+import java.lang.classfile.ClassFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -37,9 +39,8 @@ class JavaApiIT {
     private static final List<String> CLASS_PATH =
             List.of(System.getProperty("java.class.path").split(File.pathSeparator, -1));
 
-    /// Two interfaces got other abstract methods between level 0 and level 1. Programs implement them in both forms,
-    /// and
-    /// the later one stays.
+    /// Two interfaces got other abstract methods between level 0 and level 1. Programs implement them in both
+    /// forms, and the later one stays.
     private static final Pattern CHANGED_AFTER_LEVEL_0 = Pattern.compile(
             "SoundRecords: METHOD_(REMOVED .*fetch\\(io.moldau.log.PartitionLog|ADDED_TO_INTERFACE .*\\.fetch\\()"
                     + "|NodeToController: METHOD_(ABSTRACT_NOW_DEFAULT|ADDED_TO_INTERFACE .*\\.call\\()");
@@ -81,6 +82,23 @@ class JavaApiIT {
                         !(isLevel0 && CHANGED_AFTER_LEVEL_0.matcher(change).find()))
                 .as("changes that break the API of %s; keep the old member and deprecate it", release.getFileName())
                 .isEmpty();
+    }
+
+    @Test
+    void theApiOfTheLatestFormatLevelIsStored() throws IOException {
+        var levels = new ArrayList<String>();
+        for (Path release : releases()) {
+            try (var stubs = new ZipFile(release.toFile())) {
+                if (stubs.getEntry("io/moldau/common/MoldauVersion.class") instanceof ZipEntry entry) {
+                    ClassFile.of()
+                            .parse(stubs.getInputStream(entry).readAllBytes())
+                            .fields()
+                            .forEach(field -> levels.add(field.fieldName().stringValue()));
+                }
+            }
+        }
+
+        assertThat(levels).as("store the API with -Dmoldau.api.store=COMMIT").contains(MoldauVersion.LATEST.name());
     }
 
     @Test
