@@ -6,6 +6,7 @@ import io.moldau.testing.Await;
 import io.moldau.testing.LiveFiles;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,11 +27,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A former follower uploads the pieces again that the store has lost. Its segments have other boundaries.
+/// With two replicas, whose segments have different boundaries, the leader uploads lost pieces again.
 @RunsIn(Part.CI)
 class PieceRepairTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
@@ -60,9 +62,29 @@ class PieceRepairTest {
             expireLocalSegments(cluster);
 
             Await.until("the segments are deleted", WAIT, () -> offset(cluster, OffsetSpec.earliestLocal()) >= 6);
-            assertThat(consume(cluster))
-                    .map(String::hashCode)
-                    .isEqualTo(VALUES.stream().map(String::hashCode).toList());
+            assertAllRecordsAreRead(cluster);
+        }
+    }
+
+    @Test
+    void aCorruptLocalSegmentIsRepairedForItsPiece() throws Exception {
+        try (TestCluster cluster = twoBrokers()) {
+            produce(cluster);
+            Await.until("two pieces are uploaded", WAIT, () -> offset(cluster, OffsetSpec.latestTiered()) == 5);
+            try (var segment = new RandomAccessFile(
+                    data.resolve("node-2/orders-0/00000000000000000000.log").toFile(), "rw")) {
+                segment.seek(100_000);
+                segment.writeLong(-1);
+            }
+
+            for (Path piece : objects(".log")) {
+                Files.delete(piece);
+            }
+
+            Await.until("the pieces are back", WAIT, () -> objects(".log").size() == 2);
+            expireLocalSegments(cluster);
+            Await.until("the segments are deleted", WAIT, () -> offset(cluster, OffsetSpec.earliestLocal()) >= 6);
+            assertAllRecordsAreRead(cluster);
         }
     }
 
@@ -93,7 +115,7 @@ class PieceRepairTest {
         }
     }
 
-    private static List<String> consume(TestCluster cluster) {
+    private static void assertAllRecordsAreRead(TestCluster cluster) {
         try (var consumer = new KafkaConsumer<>(
                 Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers()),
                 new StringDeserializer(),
@@ -105,7 +127,10 @@ class PieceRepairTest {
                 consumer.poll(Duration.ofMillis(100)).forEach(it -> values.add(it.value()));
                 return values.size() >= VALUES.size();
             });
-            return values;
+            // A failure must not print megabytes.
+            assertThat(values)
+                    .map(String::hashCode)
+                    .isEqualTo(VALUES.stream().map(String::hashCode).toList());
         }
     }
 

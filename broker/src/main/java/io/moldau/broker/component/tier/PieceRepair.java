@@ -2,6 +2,7 @@ package io.moldau.broker.component.tier;
 
 import io.moldau.broker.component.tier.TierManifest.Piece;
 import io.moldau.broker.replica.Partition;
+import io.moldau.log.piece.CorruptBatchException;
 import io.moldau.log.piece.PieceIndex;
 import io.moldau.log.piece.Pieces;
 import io.moldau.log.piece.SegmentPiece;
@@ -74,13 +75,27 @@ record PieceRepair(TierStore tiers, UploadQuota quota, Partition partition, Tier
     private boolean upload(SegmentSet log, List<Piece> pieces, int number) throws StoreException, IOException {
         Piece lost = pieces.get(number);
         PieceIndex stored = storedIndex(lost);
-        SegmentPiece piece = SegmentPiece.ofRange(
-                log,
-                stored == null ? startOf(pieces, number) : stored.baseOffset(),
-                lost.endOffset(),
-                lost.sizeInBytes(),
-                TierLeader.CHUNK_BYTES,
-                () -> number == 0 ? null : storedIndex(pieces.get(number - 1)));
+        long from = stored == null ? startOf(pieces, number) : stored.baseOffset();
+        SegmentPiece piece;
+        try {
+            piece = SegmentPiece.ofRange(
+                    log,
+                    from,
+                    lost.endOffset(),
+                    lost.sizeInBytes(),
+                    TierLeader.CHUNK_BYTES,
+                    () -> number == 0 ? null : storedIndex(pieces.get(number - 1)));
+        } catch (StoreException e) {
+            if (!(e.getCause() instanceof CorruptBatchException corrupt)) {
+                throw e;
+            }
+            LOG.warn(
+                    "A lost piece waits for the repair of a local segment partition={}: {}",
+                    partition.topicPartition(),
+                    e.getMessage());
+            TierLeader.startRepair(partition, Math.max(from, corrupt.offset()));
+            return false;
+        }
         if (piece == null
                 || piece.index().maxTimestamp() != lost.newestMs()
                 || (stored != null && !stored.chunks().equals(piece.index().chunks()))

@@ -366,7 +366,7 @@ final class TierLeader {
     }
 
     /// The log repairs only the corruption that it has found itself.
-    private void startRepair(long offset) {
+    static void startRepair(Partition partition, long offset) {
         try {
             if (partition.log().readVerified(offset, CHUNK_BYTES) instanceof ReadOutcome.Slice(LogSlice slice)) {
                 slice.release();
@@ -420,7 +420,7 @@ final class TierLeader {
                 piece = SegmentPiece.of(log, index, from, CHUNK_BYTES, () -> producersAtEnd(tier), beforeRead);
             } catch (StoreException e) {
                 if (e.getCause() instanceof CorruptBatchException corrupt) {
-                    startRepair(Math.max(from, corrupt.offset()));
+                    startRepair(partition, Math.max(from, corrupt.offset()));
                 } else if (e.getCause() instanceof DiskException unreadable) {
                     startRepair(log, index, unreadable);
                 }
