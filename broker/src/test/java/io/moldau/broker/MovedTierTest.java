@@ -168,17 +168,39 @@ class MovedTierTest {
     @Test
     void aCorruptIndexIsUploadedAgainBeforeItsSegmentIsDeleted() throws Exception {
         loseObjectsThatTheLeaderHasRead();
-        for (Path index : objects(".index")) {
-            byte[] bytes = Files.readAllBytes(index);
-            bytes[bytes.length / 2] ^= 1;
-            Files.write(index, bytes);
-        }
+        corrupt(".index");
 
         expireLocalSegments();
 
         Await.until("the local segments are deleted", WAIT, () -> offset(OffsetSpec.earliestLocal()) >= 4);
         Await.until("no hazard", WAIT, () -> stall().isEmpty());
         assertAllRecordsAreRead();
+    }
+
+    @ParameterizedTest
+    @CsvSource({".index", ".log"})
+    void aCorruptObjectThatBlocksAConsumerIsAHazard(String suffix) throws Exception {
+        loseObjectsThatTheLeaderHasRead();
+        expireLocalSegments();
+        Await.until("the local segments are deleted", WAIT, () -> offset(OffsetSpec.earliestLocal()) >= 4);
+        corrupt(suffix);
+
+        try (var consumer = consumerAtStart()) {
+            Await.until("a hazard", WAIT, () -> {
+                consumer.poll(Duration.ofMillis(100));
+                return stall().isPresent();
+            });
+        }
+
+        assertThat(stall().orElseThrow()).containsSubsequence("orders-0 blocks a consumer", suffix, "Restore");
+    }
+
+    private void corrupt(String suffix) throws Exception {
+        for (Path object : objects(suffix)) {
+            byte[] bytes = Files.readAllBytes(object);
+            bytes[bytes.length / 2] ^= 1;
+            Files.write(object, bytes);
+        }
     }
 
     /// Without its index, nothing shows where a piece began that the log start has moved into.
@@ -236,13 +258,18 @@ class MovedTierTest {
         assertAllRecordsAreRead();
     }
 
-    private void assertAllRecordsAreRead() {
-        try (var consumer = new KafkaConsumer<>(
+    private KafkaConsumer<String, String> consumerAtStart() {
+        var consumer = new KafkaConsumer<>(
                 Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers()),
                 new StringDeserializer(),
-                new StringDeserializer())) {
-            consumer.assign(List.of(ORDERS));
-            consumer.seek(ORDERS, 0);
+                new StringDeserializer());
+        consumer.assign(List.of(ORDERS));
+        consumer.seek(ORDERS, 0);
+        return consumer;
+    }
+
+    private void assertAllRecordsAreRead() {
+        try (var consumer = consumerAtStart()) {
             var offsets = new ArrayList<Long>();
             Await.until("all records are read", WAIT, () -> {
                 consumer.poll(Duration.ofMillis(100)).forEach(it -> offsets.add(it.offset()));

@@ -49,7 +49,8 @@ final class TierLeaders {
     }
 
     /// Forgets the leaderships that have ended, and reports the partitions that keep failing.
-    synchronized void refresh(List<Partition> tiered, Predicate<Partition> uploads) {
+    synchronized void refresh(List<Partition> tiered, Predicate<Partition> uploads, TierStore tiers) {
+        tiers.corruptReads.expire();
         leaders.keySet().removeIf(it -> it.isRetired() || !uploads.test(it));
         replicaFailures
                 .keySet()
@@ -69,6 +70,10 @@ final class TierLeaders {
                 stalled.add(partition.topicPartition() + " keeps its local segments: " + replica.lastCause());
             } else if (leader != null && leader.missingObject instanceof String missing) {
                 stalled.add(partition.topicPartition() + " has unreadable records: " + missing);
+            } else if (tiers.corruptReads.causeIn(() -> tiers.prefix(partition)) instanceof String cause) {
+                stalled.add(
+                        partition.topicPartition() + " blocks a consumer or a new replica: " + cause
+                                + " Restore that object. Otherwise move consumers past its records, or give them up with DeleteRecords.");
             }
         }
         if (stalled.isEmpty()) {

@@ -79,7 +79,7 @@ public final class TierReader implements RemoteLog {
                 prefix + tier.manifest(),
                 reader,
                 TierManifest::heapBytes,
-                logged(() -> TierManifest.of(store, prefix, tier)));
+                logged(prefix, () -> TierManifest.of(store, prefix, tier)));
         if (manifest == null) {
             return null;
         }
@@ -190,7 +190,7 @@ public final class TierReader implements RemoteLog {
                 Pieces.indexKey(name),
                 reader,
                 (PieceIndex it) -> 64L * (it.chunks().size() + it.aborted().size()),
-                logged(() -> {
+                logged(name, () -> {
                     PieceIndex all = Pieces.index(store, name);
                     return new PieceIndex(
                             all.baseOffset(), all.endOffset(), all.chunks(), all.aborted(), ByteBuffer.allocate(0));
@@ -210,7 +210,7 @@ public final class TierReader implements RemoteLog {
     }
 
     private DownloadCache.Fill fill(String name, List<Chunk> chunks) {
-        return bytes -> logged(() -> download(name, chunks, bytes)).run();
+        return bytes -> logged(name, () -> download(name, chunks, bytes)).run();
     }
 
     private byte[] download(String name, List<Chunk> chunks, byte[] target) throws StoreException {
@@ -229,13 +229,14 @@ public final class TierReader implements RemoteLog {
         return target;
     }
 
-    private <T> DownloadCache.Download<T> logged(DownloadCache.Download<T> download) {
+    private <T> DownloadCache.Download<T> logged(String key, DownloadCache.Download<T> download) {
         return () -> {
             try {
                 return download.run();
             } catch (StoreException e) {
                 LOG.warn("A read from tiered storage failed: {}", e.getMessage());
                 tiers.readErrors.increment();
+                tiers.corruptReads.add(key, e);
                 throw e;
             }
         };
@@ -305,7 +306,7 @@ public final class TierReader implements RemoteLog {
             }
             return null;
         } catch (StoreException e) {
-            throw failed(e);
+            throw failed(partition, e);
         }
     }
 
@@ -344,7 +345,7 @@ public final class TierReader implements RemoteLog {
                     .max()
                     .orElse(-1);
         } catch (StoreException e) {
-            throw failed(e);
+            throw failed(partition, e);
         }
     }
 
@@ -359,7 +360,7 @@ public final class TierReader implements RemoteLog {
             try {
                 return downloadEnd(tiers.prefix(partition), tier);
             } catch (StoreException e) {
-                throw failed(e);
+                throw failed(partition, e);
             }
         };
         try {
@@ -383,8 +384,9 @@ public final class TierReader implements RemoteLog {
         return new End(batchesEnd, last.producerSnapshot());
     }
 
-    private ApiException failed(StoreException e) {
+    private ApiException failed(Partition partition, StoreException e) {
         tiers.readErrors.increment();
+        tiers.corruptReads.add(tiers.prefix(partition), e);
         return new ApiException(Errors.KAFKA_STORAGE_ERROR, String.valueOf(e.getMessage()), e);
     }
 }

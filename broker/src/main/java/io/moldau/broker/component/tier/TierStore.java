@@ -30,6 +30,7 @@ public final class TierStore {
     final LongAdder downloadedBytes = new LongAdder();
     final LongAdder readErrors = new LongAdder();
     final LongAdder taskErrors = new LongAdder();
+    final CorruptReads corruptReads;
     private final NodeContext node;
     private final ObjectStore objects;
     private final LongSupplier brokerEpoch;
@@ -40,6 +41,7 @@ public final class TierStore {
     private final Map<Leadership, Long> wantedStarts = new HashMap<>();
 
     public TierStore(NodeContext node, ObjectStore objects, LongSupplier brokerEpoch) {
+        this.corruptReads = new CorruptReads(node.time());
         this.node = node;
         this.objects = objects;
         this.brokerEpoch = brokerEpoch;

@@ -171,7 +171,7 @@ final class TierTask implements Task {
         List<Partition> tiered = partitions.onlinePartitions().stream()
                 .filter(TierTask::isTiered)
                 .toList();
-        leaders.refresh(tiered, it -> it.isLeader() || uploadsForRestore(it));
+        leaders.refresh(tiered, it -> it.isLeader() || uploadsForRestore(it), tiers);
         boolean hasUpkeep = !image.tiers().removed().isEmpty() || upkeep.watchesTrash(image);
         if (tiered.isEmpty() && !hasUpkeep) {
             node.hazards().clear(Hazard.TIER_STORE_UNUSABLE, "");
