@@ -330,6 +330,11 @@ final class LogProducers {
         return file;
     }
 
+    /// Before all segments go, of which one may begin at this snapshot. [#startAgain] must follow.
+    void keepSnapshot(long offset) {
+        newestSnapshot = offset;
+    }
+
     /// The log is in another directory.
     ///
     /// @param snapshot the offset of the newest one there, -1 if there is none

@@ -239,6 +239,9 @@ final class LogTruncation {
         flush.cut(offset);
         flush.beginAt(offset);
         var old = content.state().segments();
+        if (producerSnapshot.length > 0) {
+            producers.keepSnapshot(offset);
+        }
         doomAll(old);
         if (noteAfter) {
             home.sync();
