@@ -95,6 +95,50 @@ class SegmentRacesTest {
         assertThat(LogFixture.records(log)).hasSize(2);
     }
 
+    /// Retention consults the gate between its scan and the deletion, without the log's lock.
+    @Test
+    void retentionKeepsARecordThatIsAppendedAfterItsScan() {
+        var log = expiredLog();
+
+        log.deleteOldSegments(time.milliseconds(), (_, _, wantedEnd) -> {
+            fixture.append(fixture.batch(1));
+            return wantedEnd;
+        });
+
+        assertThat(log.logEndOffset()).isEqualTo(5);
+        assertThat(log.logStartOffset()).isEqualTo(2);
+    }
+
+    @Test
+    void retentionKeepsSegmentsThatReplaceTheScannedOnes() {
+        var log = expiredLog();
+        log.roll();
+
+        log.deleteOldSegments(time.milliseconds(), (_, _, wantedEnd) -> {
+            log.truncateFullyAndStartAt(10);
+            for (int i = 0; i < 3; i++) {
+                fixture.append(fixture.batch(1));
+                log.roll();
+            }
+            return wantedEnd;
+        });
+
+        assertThat(log.logStartOffset()).isEqualTo(10);
+    }
+
+    /// Two segments with two records each, all beyond retention.
+    private PartitionLog expiredLog() {
+        var log = fixture.config(
+                        LogConfig.DEFAULTS.toBuilder().segmentMs(Long.MAX_VALUE).build())
+                .log();
+        fixture.append(fixture.batch(2));
+        log.roll();
+        fixture.append(fixture.batch(2));
+        log.setHighWatermark(4);
+        time.advanceMillis(2 * LogConfig.DEFAULTS.retentionMs());
+        return log;
+    }
+
     @Test
     void retentionReadsASegmentThatADeletionHasClosed() throws Exception {
         var log = restartedLog();
