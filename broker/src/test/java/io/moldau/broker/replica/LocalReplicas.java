@@ -89,6 +89,14 @@ final class LocalReplicas implements AutoCloseable {
         publishers.forEach(it -> it.onMetadataUpdate(delta, image, manifest));
     }
 
+    /// As when a snapshot arrives.
+    void jumpTo(MetadataImage target) {
+        var delta = MetadataDelta.between(image, target);
+        image = target;
+        var manifest = new LoaderManifest.Snapshot(image.provenance(), 0);
+        publishers.forEach(it -> it.onMetadataUpdate(delta, image, manifest));
+    }
+
     PartitionLog log() {
         return Objects.requireNonNull(logs.get(PARTITION));
     }

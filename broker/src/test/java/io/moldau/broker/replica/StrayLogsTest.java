@@ -16,9 +16,11 @@ import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.MetadataProvenance;
 import io.moldau.metadata.image.loader.LoaderManifest;
+import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.PartitionChangeRecord;
 import io.moldau.metadata.record.PartitionRecord;
+import io.moldau.metadata.record.RecoveryRecord;
 import io.moldau.metadata.record.RemoveTopicRecord;
 import io.moldau.metadata.record.TopicRecord;
 import io.moldau.testing.MockTime;
@@ -143,6 +145,21 @@ class StrayLogsTest {
                 .setTopicId(MetadataRecords.id(moved))
                 .setLeader(-1)
                 .build()));
+        publish(new StrayLogs(1, logs, _ -> true), delta);
+        assertThat(directories()).hasSize(3).allMatch(name -> name.endsWith("-stray"));
+    }
+
+    @Test
+    void nothingIsDeletedWhileARecoveryIsUnfinished() {
+        var delta = new MetadataDelta(MetadataImage.EMPTY);
+        topic(delta, moved, "moved", 2);
+        topic(delta, deleted, "deleted", 1);
+        delta.replay(MetadataRecords.of(RemoveTopicRecord.newBuilder()
+                .setTopicId(MetadataRecords.id(deleted))
+                .build()));
+        delta.replay(MetadataRecord.newBuilder()
+                .setRecovery(RecoveryRecord.newBuilder().setUnfinished(true))
+                .build());
         publish(new StrayLogs(1, logs, _ -> true), delta);
         assertThat(directories()).hasSize(3).allMatch(name -> name.endsWith("-stray"));
     }
