@@ -35,7 +35,10 @@ import io.moldau.metadata.message.RunEvidence;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.quorum.SimulatedQuorum;
 import io.moldau.metadata.record.FeatureRange;
+import io.moldau.metadata.record.MetadataBatch;
+import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.metadata.record.RecoveryRecord;
 import io.moldau.testing.MockTime;
 import io.moldau.wire.message.AssignReplicasToDirsRequestData;
 import io.moldau.wire.message.CreateTopicsRequestData;
@@ -294,6 +297,20 @@ final class BalancedCluster {
                     : loops.get(group.leader()).step();
         }
         group.elect((group.leader() + 1 + random.nextInt(2)) % 3);
+        settle();
+    }
+
+    /// The active controller does not apply records that it has not written, so another one takes over.
+    void setRecoveryUnfinished(boolean unfinished) {
+        var record = MetadataRecord.newBuilder()
+                .setRecovery(RecoveryRecord.newBuilder().setUnfinished(unfinished));
+        var _ = group.member(group.leader())
+                .append(MetadataBatch.newBuilder()
+                        .setEpoch(group.term())
+                        .addRecords(record)
+                        .build());
+        group.runAll();
+        group.elect((group.leader() + 1) % 3);
         settle();
     }
 

@@ -304,6 +304,20 @@ class BalancerSimulationTest {
     }
 
     @Test
+    void notEvenADrainMovesAnythingWhileARecoveryIsUnfinished() {
+        var cluster = new BalancedCluster(1, 3);
+        cluster.createTopic("t", 6, 1, MIB, 0);
+        cluster.setRecoveryUnfinished(true);
+        cluster.change(2, DRAIN);
+
+        cluster.run(100);
+        assertThat(cluster.copiedBytes()).isZero();
+
+        cluster.setRecoveryUnfinished(false);
+        cluster.runUntil("drained", 100, () -> cluster.count(it -> it.replicas().contains(2)) == 0);
+    }
+
+    @Test
     void aSlowBrokerGivesUpItsLeadersAndGetsThemBackFromAnotherController() {
         var cluster = new BalancedCluster(1, 3);
         cluster.createTopic("t", 9, 3, MIB, 0);

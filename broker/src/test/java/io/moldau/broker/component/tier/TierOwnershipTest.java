@@ -162,6 +162,17 @@ class TierOwnershipTest {
     }
 
     @Test
+    void nothingIsDeletedWhileARecoveryIsUnfinished() throws StoreException {
+        Broker broker = new Broker();
+        assertThat(broker.mayDeleteAfterCheck()).isTrue();
+
+        var recovery = new MetadataRecovery(List.of(), 1, shared.offset() + 1, 0, List.of(), List.of(), true);
+        broker.image = TestImages.apply(shared, List.of(recovery.toRecord()));
+
+        assertThat(broker.mayDeleteAfterCheck()).isFalse();
+    }
+
+    @Test
     void aPositionThatTheRemedyDeletedIsWrittenAgain() throws StoreException {
         Broker original = new Broker();
         original.ownership.check();

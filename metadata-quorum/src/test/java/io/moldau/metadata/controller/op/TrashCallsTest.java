@@ -11,6 +11,7 @@ import io.moldau.metadata.controller.ControllerSettings;
 import io.moldau.metadata.controller.TestImages;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.MetadataWeight;
+import io.moldau.metadata.message.ReclaimTrashRequest;
 import io.moldau.metadata.message.UndeleteTopicRequest;
 import io.moldau.metadata.message.UndeleteTopicResponse;
 import io.moldau.metadata.partition.LeaderRecoveryState;
@@ -19,6 +20,7 @@ import io.moldau.metadata.record.BrokerRegistrationChangeRecord;
 import io.moldau.metadata.record.FeatureLevelRecord;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.metadata.record.RecoveryRecord;
 import io.moldau.metadata.record.TopicRecord;
 import io.moldau.wire.message.AssignReplicasToDirsRequestData;
 import io.moldau.wire.message.DeleteTopicsRequestData;
@@ -206,6 +208,29 @@ class TrashCallsTest {
         undelete("old");
         assertThat(TestImages.partition(image, "old", 0).leaderEpoch()).isEqualTo(5);
         assertThatThrownBy(() -> undelete("other")).hasMessageContaining("exists as 'old'");
+    }
+
+    @Test
+    void nothingIsPurgedWhileARecoveryIsUnfinished() {
+        delete("t", 0);
+        var request = ReclaimTrashRequest.newBuilder()
+                .addTopicIds(MetadataRecords.id(ID))
+                .build();
+
+        setRecoveryUnfinished(true);
+        assertThat(TrashPolicy.mayPurge(image)).isFalse();
+        assertThatThrownBy(() -> TrashCalls.reclaim(image, request)).hasMessageContaining("--finish");
+
+        setRecoveryUnfinished(false);
+        assertThat(TrashPolicy.mayPurge(image)).isTrue();
+        run(TrashCalls.reclaim(image, request));
+        assertThat(image.trash().isEmpty()).isTrue();
+    }
+
+    private void setRecoveryUnfinished(boolean unfinished) {
+        apply(List.of(MetadataRecord.newBuilder()
+                .setRecovery(RecoveryRecord.newBuilder().setUnfinished(unfinished))
+                .build()));
     }
 
     @Test
