@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.lifecycle.AdoptionCheck;
 import io.moldau.broker.lifecycle.KafkaTakeover;
+import io.moldau.broker.lifecycle.PositionFile;
 import io.moldau.common.Uuid;
 import io.moldau.log.producer.ProducerSnapshot;
 import io.moldau.log.producer.ProducerStates;
@@ -49,6 +50,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AdoptCommandTest {
 
@@ -348,6 +350,19 @@ class AdoptCommandTest {
         adopt();
         startMoldau();
         receive(adopted());
+        var before = files();
+        assertThat(findings("--undo")).containsExactly("error joined");
+        assertThat(files()).isEqualTo(before);
+    }
+
+    /// A controller keeps its adoption mark until it has applied metadata, and may have voted or written before.
+    @ParameterizedTest
+    @ValueSource(strings = {"__cluster_metadata/commit.mark", PositionFile.NAME})
+    void undoIsRefusedWithARaftLogOrAStoredPosition(String name) throws IOException {
+        adopt();
+        startMoldau();
+        Files.createDirectories(kafka.data.resolve("__cluster_metadata"));
+        Files.createFile(kafka.data.resolve(name));
         var before = files();
         assertThat(findings("--undo")).containsExactly("error joined");
         assertThat(files()).isEqualTo(before);
