@@ -538,6 +538,17 @@ class TransactionShardTest {
         assertThat(it.init()).as("a new producer").isEqualTo(new ProducerAnswer(Errors.NONE, 1002, (short) 0));
     }
 
+    @Test
+    void anIdWhoseMarkersAreMissingDoesNotExpire() {
+        it.given(stateOf(ONGOING, 5, 2));
+        it.end(true, 2);
+
+        it.shell().advance(2L * TransactionCoordinatorConfig.DEFAULTS.expirationMs());
+
+        assertThat(it.shard().ids()).containsExactly(ID);
+        assertThat(it.state().status()).isEqualTo(PREPARE_COMMIT);
+    }
+
     // ---- fail-over ----
 
     @Test
