@@ -51,6 +51,14 @@ class BackupPruningTest {
     }
 
     @Test
+    void olderCutsStayIfAPieceOfTheNewestIsTruncated() throws Exception {
+        cut(1, 0, page(0));
+        cut(2, 1, page(1));
+        objects.put(Pieces.recordsKey(PREFIX + "1-" + ENDED), new byte[0]);
+        refusesAndDeletesNothing("missing or truncated");
+    }
+
+    @Test
     void recordsStayIfNoCutIsListed() throws Exception {
         store.delete(BackupStore.CUTS, cut(1, 0, page(0)));
         refusesAndDeletesNothing("has no backup");
