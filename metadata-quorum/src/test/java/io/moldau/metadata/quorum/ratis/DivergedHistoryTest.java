@@ -289,6 +289,34 @@ class DivergedHistoryTest {
     /// The logs differ only in what was never committed, so nothing may be refused.
     @Test
     void aSnapshotReplacesUncommittedEntriesThatReachBeyondIt() throws Exception {
+        Member deposed = stopWithUncommittedEntries();
+
+        installSnapshotOn(deposed.id, allBut(deposed.id), "other");
+        quorum.write("later");
+
+        quorum.awaitEverywhere("later");
+        var log = quorum.member(deposed.id).log();
+        assertThat(log.getStartIndex()).isEqualTo(log.getSnapshotIndex() + 1);
+        assertThat(OperatedQuorum.holds(quorum.directory(deposed.id).resolve(TruncatedEntries.FOLDER), "abandoned"))
+                .isTrue();
+    }
+
+    @Test
+    void uncommittedEntriesAreCopiedBeforeAnAppendReplacesThem() throws Exception {
+        Member deposed = stopWithUncommittedEntries();
+        // A new leader appends, and has purged nothing that would make it send a snapshot.
+        quorum.start(allBut(deposed.id));
+        quorum.write("other");
+
+        quorum.start(IDS);
+
+        quorum.awaitEverywhere("other");
+        assertThat(OperatedQuorum.holds(quorum.directory(deposed.id).resolve(TruncatedEntries.FOLDER), "abandoned"))
+                .isTrue();
+    }
+
+    /// @return the last leader, which alone has the entries with the key "abandoned"
+    private Member stopWithUncommittedEntries() throws Exception {
         Member deposed;
         long uncommitted;
         // A leader without followers soon steps down, perhaps before it has appended enough.
@@ -308,15 +336,7 @@ class DivergedHistoryTest {
             uncommitted = deposed.log().getFlushIndex() - deposed.log().getLastCommittedIndex();
             quorum.stop(IDS);
         } while (uncommitted < 20);
-
-        installSnapshotOn(deposed.id, allBut(deposed.id), "other");
-        quorum.write("later");
-
-        quorum.awaitEverywhere("later");
-        var log = quorum.member(deposed.id).log();
-        assertThat(log.getStartIndex()).isEqualTo(log.getSnapshotIndex() + 1);
-        assertThat(OperatedQuorum.holds(quorum.directory(deposed.id).resolve(TruncatedEntries.FOLDER), "abandoned"))
-                .isTrue();
+        return deposed;
     }
 
     private static List<Integer> allBut(int id) {

@@ -24,7 +24,7 @@ class QuorumDirectoryTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"current/log_inprogress_0", "sm/snapshot.3_70"})
+    @ValueSource(strings = {"current/raft-meta", "current/log_inprogress_0", "sm/snapshot.3_70"})
     void anIncompleteRestoreIsNeitherDeletedNorTakenForANewDirectory(String name) throws IOException {
         Path restored = open().groupDirectory().resolve(name);
         Files.createDirectories(restored.getParent());
