@@ -73,6 +73,7 @@ class TieredStorageTest {
     private final List<String> all = new ArrayList<>();
     private final List<String> committed = new ArrayList<>();
     private final long firstMs = System.currentTimeMillis() - 60_000;
+    private int deleteDelayMs = 500;
 
     private void start(int nodes, List<Integer> replicas) throws Exception {
         Files.createDirectories(store());
@@ -81,7 +82,7 @@ class TieredStorageTest {
             cluster.set(id, "remote.log.storage.system.enable", "true")
                     .set(id, "moldau.store.url", "file:" + store())
                     .set(id, "remote.log.manager.task.interval.ms", "100")
-                    .set(id, "moldau.tier.delete.delay.ms", "500")
+                    .set(id, "moldau.tier.delete.delay.ms", Integer.toString(deleteDelayMs))
                     .set(id, "moldau.topic.trash.ms", "0")
                     .set(id, "moldau.backup.url", "file:" + Files.createDirectories(directory.resolve("backup")))
                     .set(id, "transaction.state.log.num.partitions", "1")
@@ -133,6 +134,28 @@ class TieredStorageTest {
 
         admin.deleteTopics(List.of("orders")).all().get();
         await("only the marker is left", () -> bytesIn(store()) < 100);
+    }
+
+    /// A reader with older metadata may still need them.
+    @Test
+    void expiredPiecesStayForTheDeleteDelay() throws Exception {
+        deleteDelayMs = 3_600_000;
+        start(1, List.of(1));
+        write(3);
+        await("an upload", () -> offset(OffsetSpec.latestTiered()) > 0);
+        List<Path> pieces;
+        try (var files = LiveFiles.walk(store())) {
+            pieces = files.filter(file -> file.toString().endsWith(".log")).toList();
+        }
+
+        admin.deleteRecords(Map.of(ORDERS, RecordsToDelete.beforeOffset(30)))
+                .all()
+                .get();
+        // The first commit lists the pieces as garbage at the latest, and the next one follows a cleanup.
+        write(9);
+        await("later uploads", () -> offset(OffsetSpec.latestTiered()) > 100);
+
+        assertThat(pieces).isNotEmpty().allMatch(Files::exists);
     }
 
     @Test
