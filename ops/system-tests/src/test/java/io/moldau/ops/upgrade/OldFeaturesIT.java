@@ -9,17 +9,20 @@ import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /// The directory of a killed node with [StoredFeatures], its tier and its backup, as a release wrote them.
 @Timeout(300)
 @RunsIn({Part.CI, Part.UPGRADE})
 class OldFeaturesIT {
 
-    private static final String RELEASE = "62373bb4";
+    static final List<String> RELEASES = List.of("62373bb4", "fb021f41");
     private static final String DATA = "data";
     private static final String TIER = "tier";
     private static final String BACKUP = "backup";
@@ -27,13 +30,14 @@ class OldFeaturesIT {
     @TempDir
     private Path folder;
 
-    @Test
-    void theNodeOpensWhole() throws Exception {
+    @ParameterizedTest
+    @FieldSource("RELEASES")
+    void theNodeOpensWhole(String release) throws Exception {
         try (var cluster = StoredNode.KILLED.prepare(folder)) {
             var node = cluster.node(1);
-            Archives.unpack(archive(RELEASE, DATA), node.plan().data());
-            Archives.unpack(archive(RELEASE, TIER), folder.resolve(TIER));
-            Archives.unpack(archive(RELEASE, BACKUP), folder.resolve(BACKUP));
+            Archives.unpack(archive(release, DATA), node.plan().data());
+            Archives.unpack(archive(release, TIER), folder.resolve(TIER));
+            Archives.unpack(archive(release, BACKUP), folder.resolve(BACKUP));
             start(cluster);
 
             var features = new StoredFeatures(cluster);
@@ -51,10 +55,11 @@ class OldFeaturesIT {
         }
     }
 
-    @Test
-    void itsBackupIsRestored() throws Exception {
+    @ParameterizedTest
+    @FieldSource("RELEASES")
+    void itsBackupIsRestored(String release) throws Exception {
         try (var cluster = StoredNode.KILLED.prepare(folder)) {
-            Archives.unpack(archive(RELEASE, BACKUP), folder.resolve(BACKUP));
+            Archives.unpack(archive(release, BACKUP), folder.resolve(BACKUP));
             start(cluster);
 
             assertThat(Ran.command("backup", "restore", "-b", cluster.bootstrap())

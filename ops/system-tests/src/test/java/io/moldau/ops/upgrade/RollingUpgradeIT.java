@@ -64,12 +64,18 @@ class RollingUpgradeIT {
 
     @Test
     @RunsIn({Part.CI, Part.UPGRADE})
-    void fromTheLastRelease() throws Exception {
+    void fromLevel4() throws Exception {
         upgradeFrom("62373bb4", 4, false);
     }
 
     @ParameterizedTest(name = "{0}, dynamic voters: {2}")
-    @CsvSource({"0a734be9, 0, false", "0a734be9, 0, true", "62373bb4, 4, true"})
+    @CsvSource({
+        "0a734be9, 0, false",
+        "0a734be9, 0, true",
+        "62373bb4, 4, true",
+        "a8578915, 12, false",
+        "fb021f41, 13, true"
+    })
     void fromEachRelease(String commit, int level, boolean dynamic) throws Exception {
         upgradeFrom(commit, level, dynamic);
     }
@@ -121,17 +127,21 @@ class RollingUpgradeIT {
                         progress.run();
                         restart(cluster, node, launcher);
                         var _ = launcher.equals(previous) ? old.add(node.id()) : old.remove(node.id());
-                        verifyBlockers(cluster, old);
+                        verifyBlockers(cluster, raisesLevel() ? old : Set.of());
                         verifyMetadata(cluster);
                         group.verify(cluster.view().admin());
                         changeMetadata(cluster);
                     }
                 }
-                finalizeUpgrade(cluster);
+                if (raisesLevel()) {
+                    finalizeUpgrade(cluster);
+                }
                 group.addMember(cluster.view().admin());
                 progress.run();
                 changeMetadata(cluster);
-                verifyRollbackIsRefused(cluster, cluster.node(1), previous);
+                if (raisesLevel()) {
+                    verifyRollbackIsRefused(cluster, cluster.node(1), previous);
+                }
                 progress.run();
                 group.verify(cluster.view().admin());
                 load.verify();
@@ -145,6 +155,11 @@ class RollingUpgradeIT {
                 assertThat(AdminPages.get(node, "/ready").body()).doesNotContain("\"kind\"");
             }
         }
+    }
+
+    /// A release of the same level has nothing to finalize, and can always return.
+    private boolean raisesLevel() {
+        return previousLevel < MoldauVersion.LATEST.level();
     }
 
     private record Result(int status, String output) {}
