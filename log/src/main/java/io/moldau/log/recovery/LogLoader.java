@@ -163,6 +163,8 @@ public final class LogLoader {
         var gaps = new GapCheck(storage, directory, known, segments, scratch, finder);
         new MissingFilesCheck(directory, known, segments, scratch).refuseIfFilesAreMissing(gaps);
         if (segments.isEmpty()) {
+            boolean hasSnapshot = snapshots.contains(known.logStartOffset());
+            var producers = hasSnapshot ? producersAt(known.logStartOffset()) : new ProducerStates();
             return new LoadedLog(
                     List.of(),
                     known.logStartOffset(),
@@ -170,8 +172,8 @@ public final class LogLoader {
                     LeaderEpochHistory.EMPTY,
                     -1,
                     false,
-                    new ProducerStates(),
-                    -1,
+                    producers,
+                    hasSnapshot && !snapshots.isEmpty() ? snapshots.last() : -1,
                     0,
                     0);
         }
@@ -224,7 +226,9 @@ public final class LogLoader {
                 .truncateFromStart(logStartOffset);
         int ledEpoch = EpochRecovery.ledEpoch(
                 epochsInFile.orElse(LeaderEpochHistory.EMPTY), epochs, logStartOffset, endOffset);
-        var producers = walk.producers.finish(endOffset);
+        var producers = walk.nextOffset < endOffset && snapshots.contains(endOffset)
+                ? producersAt(endOffset)
+                : walk.producers.finish(endOffset);
         saveSkippedRange(producers);
         long newestSnapshot = snapshots.isEmpty() ? -1 : snapshots.last();
         return new LoadedLog(
@@ -238,6 +242,13 @@ public final class LogLoader {
                 newestSnapshot,
                 bytesScanned,
                 bytesCut);
+    }
+
+    /// For a log that was being emptied when the process ended. A tiered one continues the producers of its snapshot.
+    private ProducerStates producersAt(long start) throws IOException {
+        return new ProducerRecovery(storage, directory, topicId, partition, segments, snapshots, producerMemory)
+                .readUpTo(start, 0, start, nowMs, producerIdExpirationMs)
+                .finish();
     }
 
     /// Before any append: the abort of a skipped transaction is not indexed, and only this file has a later start
