@@ -41,20 +41,20 @@ public record RivalCuts(CutName newest, List<CutName> others) {
                 .filter(cut -> cut.timeMs() <= chosen.timeMs() && !cut.equals(chosen))
                 .forEach(upToChosen::add);
         RivalCuts earlier = among(store, upToChosen);
-        if (!earlier.isEmpty()
-                || upToChosen.size() >= cuts.size()
-                || !(among(store, cuts).involves(chosen) || precedesFork(store, chosen, cuts))) {
+        if (upToChosen.size() >= cuts.size()
+                || (earlier.isEmpty() && !among(store, cuts).involves(chosen) && !precedesFork(store, chosen, cuts))) {
             return earlier;
         }
         // A copy can have had elections, so any earlier activation may be the original's last.
-        var others = new ArrayList<CutName>();
+        var others = new ArrayList<>(earlier.others());
         for (CutName cut : upToChosen) {
-            if (others.size() <= MAX_NAMED
+            if (others.size() <= earlier.others().size() + MAX_NAMED
                     && !cut.sharesActivation(chosen)
                     && others.stream().noneMatch(cut::sharesActivation)) {
                 others.add(cut);
             }
         }
+        others.sort(Comparator.comparingLong(CutName::timeMs).reversed());
         return new RivalCuts(chosen, others);
     }
 

@@ -63,6 +63,7 @@ class CutHistoriesTest {
             aba,   1, 0,  a copy's cut before the original's next one
             aabab, 2, 1,  the same after several cuts
             abca,  2, 1 0, the copy has had an election
+            abacdc, 4, 3 2 1, an earlier drill
             aabab, 1, '', no other cut is that old
             ccdaba, 2, '', before the snapshot's activation
             aabbc, 3, '', failovers
