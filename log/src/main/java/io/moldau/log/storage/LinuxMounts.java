@@ -2,16 +2,21 @@ package io.moldau.log.storage;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Identifies a mount of an ext4, XFS or Btrfs file system.
 ///
 /// Linux creates `/sys/fs/TYPE/DEVICE` when it mounts a device, with an inode number that it does not reuse. Unlike the
 /// ids in `mountinfo`, that number is the same in every container, so a container's restart does not change it.
 final class LinuxMounts {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LinuxMounts.class);
 
     private static final Path SYSFS = Path.of("/sys");
     private static final Path MOUNT_INFO = Path.of("/proc/self/mountinfo");
@@ -28,18 +33,18 @@ final class LinuxMounts {
         return id.isEmpty() && btrfsSource(directory) instanceof Path source ? btrfsIdOf(SYSFS, source) : id;
     }
 
-    static boolean isOnBtrfs(Path path) throws IOException {
-        return btrfsSource(path) != null;
-    }
-
-    private static @Nullable Path btrfsSource(Path path) throws IOException {
-        if (!Files.isReadable(MOUNT_INFO)) {
+    private static @Nullable Path btrfsSource(Path path) {
+        try {
+            return MountEntry.find(
+                            Files.readAllBytes(MOUNT_INFO), path.toRealPath().toString())
+                    .filter(it -> it.type().equals("btrfs"))
+                    .map(it -> Path.of(it.source()))
+                    .orElse(null);
+        } catch (IOException | InvalidPathException e) {
+            // Other systems and sandboxes have no mount table, and the directory works without it.
+            LOG.debug("The file system is unknown path={}", path, e);
             return null;
         }
-        return MountEntry.find(Files.readAllBytes(MOUNT_INFO), path.toRealPath().toString())
-                .filter(it -> it.type().equals("btrfs"))
-                .map(it -> Path.of(it.source()))
-                .orElse(null);
     }
 
     /// Btrfs names its folder after the file system's id, and its files have the number of no block device.

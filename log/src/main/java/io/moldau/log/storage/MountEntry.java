@@ -2,11 +2,15 @@ package io.moldau.log.storage;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// A line of `/proc/self/mountinfo`. The JDK's `FileStore` takes the first entry for a mount point, which is the hidden
 /// one after an automount or a second mount.
@@ -16,6 +20,8 @@ record MountEntry(String id, String parentId, String mountPoint, String type, St
 
     private static final Pattern LINE = Pattern.compile("(?md)^(\\d+) (\\d+) \\S+ \\S+ (\\S+) .*? - (\\S+) (\\S*) ");
     private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
+    private static final String NO_PARENT = "";
+    private static final Comparator<MountEntry> BY_DEPTH = Comparator.comparingInt(it -> it.mountPoint.length());
 
     /// The mount that has this path, which must be absolute and have no symbolic link.
     static Optional<MountEntry> find(byte[] mountInfo, String path) {
@@ -24,10 +30,18 @@ record MountEntry(String id, String parentId, String mountPoint, String type, St
                 .map(MountEntry::of)
                 .filter(it -> it.mountPoint.equals("/") || (path + "/").startsWith(it.mountPoint + "/"))
                 .toList();
-        return above.stream()
-                .filter(it -> above.stream().noneMatch(it::isChildOf))
-                .findFirst()
-                .map(root -> root.visible(above));
+        Set<String> ids = above.stream().map(MountEntry::id).collect(Collectors.toSet());
+        // Of two children, the one nearer to the root hides the other.
+        var children = new HashMap<String, MountEntry>();
+        for (MountEntry entry : above) {
+            boolean isRoot = entry.parentId.equals(entry.id) || !ids.contains(entry.parentId);
+            children.merge(isRoot ? NO_PARENT : entry.parentId, entry, BinaryOperator.minBy(BY_DEPTH));
+        }
+        MountEntry visible = null;
+        for (MountEntry next = children.remove(NO_PARENT); next != null; next = children.remove(next.id)) {
+            visible = next;
+        }
+        return Optional.ofNullable(visible);
     }
 
     private static MountEntry of(MatchResult line) {
@@ -38,18 +52,5 @@ record MountEntry(String id, String parentId, String mountPoint, String type, St
     private static String unescape(String field) {
         return ESCAPE.matcher(field)
                 .replaceAll(it -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(it.group(1), 8))));
-    }
-
-    private boolean isChildOf(MountEntry other) {
-        return parentId.equals(other.id) && !id.equals(other.id);
-    }
-
-    /// Of two children, the one nearer to the root hides the other.
-    private MountEntry visible(List<MountEntry> above) {
-        return above.stream()
-                .filter(it -> it.isChildOf(this))
-                .min(Comparator.comparingInt(it -> it.mountPoint.length()))
-                .map(child -> child.visible(above))
-                .orElse(this);
     }
 }

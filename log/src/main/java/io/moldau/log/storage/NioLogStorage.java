@@ -16,7 +16,9 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -24,6 +26,8 @@ import java.util.zip.CRC32C;
 
 /// The operating system's files.
 public final class NioLogStorage implements LogStorage {
+
+    private static final Instant EARLIEST_CREATION = Instant.parse("2000-01-01T00:00:00Z");
 
     private static final Path LINUX_BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 
@@ -154,11 +158,18 @@ public final class NioLogStorage implements LogStorage {
         }
         // Inode numbers are reused. Without creation times the JDK reports the last modification, which changes.
         var parent = Files.readAttributes(LogStorage.parent(path), BasicFileAttributes.class);
-        // Btrfs on kernels from before mid-2025 resets them when it replays its log after a power loss.
-        boolean hasCreationTimes =
-                !parent.creationTime().equals(parent.lastModifiedTime()) && !LinuxMounts.isOnBtrfs(path);
-        var attributes = Files.readAttributes(path, "unix:ino,creationTime");
-        return attributes.get("ino") + "/" + (hasCreationTimes ? attributes.get("creationTime") : "");
+        boolean hasCreationTimes = !parent.creationTime().equals(parent.lastModifiedTime());
+        var attributes = Files.readAttributes(path, "unix:ino,creationTime,ctime");
+        boolean isKnown = hasCreationTimes
+                && attributes.get("creationTime") instanceof FileTime created
+                && attributes.get("ctime") instanceof FileTime changed
+                && isPlausibleCreation(created, changed);
+        return attributes.get("ino") + "/" + (isKnown ? attributes.get("creationTime") : "");
+    }
+
+    /// Btrfs on kernels from before mid-2025 loses a file's creation time when it replays its log after a power loss.
+    private static boolean isPlausibleCreation(FileTime created, FileTime changed) {
+        return created.toInstant().isAfter(EARLIEST_CREATION) && created.compareTo(changed) <= 0;
     }
 
     @Override

@@ -36,6 +36,18 @@ class MountEntryTest {
     }
 
     @Test
+    void thousandsOfMountsCanBeStacked() {
+        var lines = new StringBuilder();
+        for (int id = 1; id <= 20_000; id++) {
+            lines.append("%d %d 0:4 / /data rw - ext4 /dev/%d rw\n".formatted(id, id - 1, id));
+        }
+
+        assertThat(MountEntry.find(lines.toString().getBytes(StandardCharsets.UTF_8), "/data/1"))
+                .map(MountEntry::source)
+                .contains("/dev/20000");
+    }
+
+    @Test
     void aChrootCanLackTheMountOfItsRoot() {
         byte[] mountInfo = "50 28 0:4 / /proc rw - proc proc rw\n".getBytes(StandardCharsets.UTF_8);
 
