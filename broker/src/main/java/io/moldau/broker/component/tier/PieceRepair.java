@@ -2,11 +2,11 @@ package io.moldau.broker.component.tier;
 
 import io.moldau.broker.component.tier.TierManifest.Piece;
 import io.moldau.broker.replica.Partition;
-import io.moldau.log.piece.CorruptBatchException;
 import io.moldau.log.piece.PieceIndex;
 import io.moldau.log.piece.Pieces;
 import io.moldau.log.piece.SegmentPiece;
 import io.moldau.log.segment.SegmentSet;
+import io.moldau.log.storage.DiskException;
 import io.moldau.log.store.StoreException;
 import io.moldau.metadata.image.TierPointer;
 import java.io.IOException;
@@ -85,15 +85,14 @@ record PieceRepair(TierStore tiers, UploadQuota quota, Partition partition, Tier
                     lost.sizeInBytes(),
                     TierLeader.CHUNK_BYTES,
                     () -> number == 0 ? null : storedIndex(pieces.get(number - 1)));
-        } catch (StoreException e) {
-            if (!(e.getCause() instanceof CorruptBatchException corrupt)) {
+        } catch (StoreException | DiskException e) {
+            if (!TierLeader.startRepair(partition, log, from, e)) {
                 throw e;
             }
             LOG.warn(
                     "A lost piece waits for the repair of a local segment partition={}: {}",
                     partition.topicPartition(),
                     e.getMessage());
-            TierLeader.startRepair(partition, Math.max(from, corrupt.offset()));
             return false;
         }
         if (piece == null

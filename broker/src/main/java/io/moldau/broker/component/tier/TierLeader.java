@@ -366,22 +366,32 @@ final class TierLeader {
     }
 
     /// The log repairs only the corruption that it has found itself.
-    static void startRepair(Partition partition, long offset) {
-        try {
-            if (partition.log().readVerified(offset, CHUNK_BYTES) instanceof ReadOutcome.Slice(LogSlice slice)) {
-                slice.release();
+    ///
+    /// @param failure of a read from that offset on
+    /// @return whether it was caused by a corrupt batch or a bad sector
+    static boolean startRepair(Partition partition, SegmentSet log, long from, Exception failure) {
+        Throwable cause = failure instanceof StoreException ? failure.getCause() : failure;
+        if (cause instanceof CorruptBatchException corrupt) {
+            try {
+                if (partition.log().readVerified(Math.max(from, corrupt.offset()), CHUNK_BYTES)
+                        instanceof ReadOutcome.Slice(LogSlice slice)) {
+                    slice.release();
+                }
+            } catch (ApiException found) {
+                LOG.debug("An upload waits for a repair partition={}", partition.topicPartition(), found);
             }
-        } catch (ApiException found) {
-            LOG.debug("An upload waits for a repair partition={}", partition.topicPartition(), found);
+            return true;
         }
-    }
-
-    /// The repair finds out which records the bad sector affects.
-    private void startRepair(SegmentSet log, int index, DiskException cause) {
-        var segment = log.segments().get(index);
-        if (cause.isReadError() && SegmentFiles.repairedWithSegment(cause.file()) == segment.baseOffset()) {
-            partition.log().damaged(log, segment, List.of(Damage.ofReadError(segment.baseOffset(), cause)));
+        if (!(cause instanceof DiskException unreadable && unreadable.isReadError())) {
+            return false;
         }
+        // The repair finds out which records the bad sector affects.
+        for (var segment : log.segments()) {
+            if (SegmentFiles.repairedWithSegment(unreadable.file()) == segment.baseOffset()) {
+                partition.log().damaged(log, segment, List.of(Damage.ofReadError(segment.baseOffset(), unreadable)));
+            }
+        }
+        return true;
     }
 
     private boolean advance(TierSettings settings, TierPointer tier, SegmentSet log, MetadataImage image, long nowMs)
@@ -418,15 +428,8 @@ final class TierLeader {
             SegmentPiece piece;
             try {
                 piece = SegmentPiece.of(log, index, from, CHUNK_BYTES, () -> producersAtEnd(tier), beforeRead);
-            } catch (StoreException e) {
-                if (e.getCause() instanceof CorruptBatchException corrupt) {
-                    startRepair(partition, Math.max(from, corrupt.offset()));
-                } else if (e.getCause() instanceof DiskException unreadable) {
-                    startRepair(log, index, unreadable);
-                }
-                throw e;
-            } catch (DiskException e) {
-                startRepair(log, index, e);
+            } catch (StoreException | DiskException e) {
+                startRepair(partition, log, from, e);
                 throw e;
             }
             String name = freshName(tier, image);

@@ -71,9 +71,10 @@ final class TierLeaders {
             } else if (leader != null && leader.missingObject instanceof String missing) {
                 stalled.add(partition.topicPartition() + " has unreadable records: " + missing);
             } else if (tiers.corruptReads.causeIn(() -> tiers.prefix(partition)) instanceof String cause) {
-                stalled.add(
-                        partition.topicPartition() + " blocks a consumer or a new replica: " + cause
-                                + " Restore that object. Otherwise move consumers past its records, or give them up with DeleteRecords.");
+                stalled.add(partition.topicPartition() + " blocks a consumer or a new replica: " + cause
+                        + " Restore that object. If the leader still has those records, move the object out of the"
+                        + " store instead, and it is uploaded again. As a last resort, move consumers past its records,"
+                        + " or give them up with DeleteRecords.");
             }
         }
         if (stalled.isEmpty()) {
