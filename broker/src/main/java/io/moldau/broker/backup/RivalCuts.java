@@ -41,8 +41,9 @@ public record RivalCuts(CutName newest, List<CutName> others) {
                 .filter(cut -> cut.timeMs() <= chosen.timeMs() && !cut.equals(chosen))
                 .forEach(upToChosen::add);
         RivalCuts earlier = among(store, upToChosen);
-        if (upToChosen.size() >= cuts.size()
-                || (earlier.isEmpty() && !among(store, cuts).involves(chosen) && !precedesFork(store, chosen, cuts))) {
+        boolean isNewest = upToChosen.size() >= cuts.size();
+        if (earlier.isEmpty()
+                && (isNewest || !(among(store, cuts).involves(chosen) || precedesFork(store, chosen, cuts)))) {
             return earlier;
         }
         // A copy can have had elections, so any earlier activation may be the original's last.

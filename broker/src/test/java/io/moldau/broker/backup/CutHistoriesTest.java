@@ -64,6 +64,7 @@ class CutHistoriesTest {
             aabab, 2, 1,  the same after several cuts
             abca,  2, 1 0, the copy has had an election
             abacdc, 4, 3 2 1, an earlier drill
+            abacd, 4, 3 2 1, the same while the second drill's cut is the newest
             aabab, 1, '', no other cut is that old
             ccdaba, 2, '', before the snapshot's activation
             aabbc, 3, '', failovers
