@@ -47,13 +47,11 @@ class StoredObjectsTest {
     }
 
     @Test
-    @SuppressWarnings("NullAway") // Reading the marker needs no node.
     void marker() throws StoreException {
-        var tier = new TierStore(null, store, () -> 0);
         put("00000000000000010000000000000002/marker", MARKER);
 
-        assertThatCode(() -> tier.checkMarker(new Uuid(1, 2))).doesNotThrowAnyException();
-        assertThatThrownBy(() -> tier.checkMarker(new Uuid(1, 3))).isInstanceOf(StoreException.class);
+        assertThatCode(() -> new TierMarker(new Uuid(1, 2)).check(store)).doesNotThrowAnyException();
+        assertThatThrownBy(() -> new TierMarker(new Uuid(1, 3)).check(store)).isInstanceOf(StoreException.class);
     }
 
     @Test
