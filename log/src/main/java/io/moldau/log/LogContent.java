@@ -16,6 +16,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -274,6 +275,14 @@ final class LogContent {
         // Names that the process before this one made may not be durable either.
         flush.recoveredUpTo(recoveryPoint);
         flush.namesChanged();
+        if (!opening.clean()) {
+            // Nor may its producer snapshots, or those that the recovery has restored.
+            LongStream.concat(
+                            loaded.segments().stream().mapToLong(LogSegment::baseOffset),
+                            LongStream.of(loaded.newestSnapshotOffset()))
+                    .filter(offset -> offset >= recoveryPoint && offset <= loaded.newestSnapshotOffset())
+                    .forEach(offset -> flush.written(home.snapshot(offset)));
+        }
         publish(
                 loaded.segments().toArray(LogSegment[]::new),
                 loaded.logStartOffset(),

@@ -70,9 +70,10 @@ final class LogSaver {
         flushUpTo(LogFlush.Extent.RECORDS, Long.MAX_VALUE);
     }
 
-    /// As [#flushRecords] for an open log, up to that offset. Writes nothing, so it works on a full disk.
+    /// As [#flushRecords] for an open log, up to that offset and with the producer snapshot there. Writes nothing, so
+    /// it works on a full disk.
     void flushRecordsBelow(long offset) {
-        if (flush.flushedUpTo() < offset) {
+        if (flush.flushedUpTo() <= offset) {
             flushUpTo(LogFlush.Extent.RECORDS, offset);
         }
     }

@@ -677,8 +677,8 @@ public final class PartitionLog implements ScrubbedLog {
     /// @throws ApiException `OFFSET_OUT_OF_RANGE` behind the high watermark
     public void advanceLogStartOffset(long offset) {
         // A power loss could otherwise leave torn batches before live ones, where they hide those from every reader
-        // that begins at the start of the segment.
-        if (flush.flushedUpTo() < offset || topicPartition().topic().equals(PRUNED_TOPIC)) {
+        // that begins at the start of the segment. It could also take the producer snapshot at that offset.
+        if (flush.flushedUpTo() <= offset || topicPartition().topic().equals(PRUNED_TOPIC)) {
             saver.flushRecords();
         }
         truncation().advanceLogStart(offset);

@@ -490,6 +490,9 @@ public final class LogLoader {
             }
         }
         producers.refuseUnknownTransactions();
+        if (!known.clean() && known.gapsAreLosses()) {
+            producers.restoreSnapshotsFrom(checkFrom());
+        }
         producers.read(sound, position, offset);
         return new Walk(offset, epochs, producers);
     }

@@ -11,6 +11,7 @@ import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.storage.CorruptLogException;
 import io.moldau.log.storage.DerivedFiles;
+import io.moldau.log.storage.DiskException;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.wire.protocol.MalformedMessageException;
 import io.moldau.wire.record.RecordBatch;
@@ -167,6 +168,9 @@ public final class ProducerRecovery {
         /// Where the last range of offsets ends that the states have not seen.
         private long gapEnd;
 
+        /// Segments from this offset on get their snapshot again if it is missing or corrupt.
+        private long restoreFrom = Long.MAX_VALUE;
+
         private Replay(ProducerStates states, long logStartOffset, long fromOffset, long rebuiltFrom, long nowMs) {
             this.nowMs = nowMs;
             this.states = states;
@@ -180,6 +184,22 @@ public final class ProducerRecovery {
         /// so open or aborted records could be delivered.
         void refuseUnknownTransactions() {
             refuses = true;
+        }
+
+        /// A power loss can take the snapshots of the segments that begin at or after `offset`. Each is the only record
+        /// of the earlier producers once the segments before it are deleted.
+        void restoreSnapshotsFrom(long offset) {
+            restoreFrom = Math.max(offset, fromOffset + 1);
+        }
+
+        /// Once the batches below `offset` have been replayed, and no other.
+        private void restoreSnapshot(long offset) throws IOException {
+            if (offset >= restoreFrom) {
+                restoreFrom = offset + 1;
+                if (skipped == null && !states.isEmpty() && !isOutdated(offset)) {
+                    writeSnapshotUnlessIntact(offset, states);
+                }
+            }
         }
 
         /// Reads what it needs of the log's first segments.
@@ -280,6 +300,7 @@ public final class ProducerRecovery {
             if (batch.lastOffset() < fromOffset) {
                 return;
             }
+            restoreSnapshot(segment.baseOffset());
             skipTo(batch.baseOffset());
             nextOffset = batch.lastOffset() + 1;
             if (!batch.hasProducerId()) {
@@ -348,12 +369,37 @@ public final class ProducerRecovery {
                 delete(offset);
             }
             deleteSnapshotsAfter(endOffset);
+            // A roll at the end writes no snapshot if there is a file for it.
+            if (snapshots.contains(endOffset)
+                    || (!segments.isEmpty() && segments.getLast().baseOffset() == endOffset)) {
+                restoreSnapshot(endOffset);
+            }
             removeStray();
             ProducerStates result = isOutdated(endOffset) ? fromSegmentsAlone(endOffset) : states;
             SkippedRangeFile.restore(storage, directory, result, logStartOffset, endOffset);
             memory.fitLoading(result, nowMs);
             result.loadedAt(nowMs, memory.coarseNowMs());
             return result;
+        }
+    }
+
+    private void writeSnapshotUnlessIntact(long offset, ProducerStates states) throws IOException {
+        var path = SegmentFiles.path(directory, offset, SegmentFiles.PRODUCER_SNAPSHOT);
+        if (snapshots.contains(offset) && ProducerSnapshot.isIntact(DerivedFiles.readAll(storage, path))) {
+            return;
+        }
+        try {
+            var owner = new ProducerSnapshot.Owner(topicId, partition, offset);
+            // The states have the wall clock's times until they are loaded.
+            storage.replace(path, ProducerSnapshot.format(states, owner, 0), false);
+            snapshots.add(offset);
+            unusable.remove(offset);
+        } catch (IOException e) {
+            if (!DiskException.isFull(e)) {
+                throw e;
+            }
+            // The log must open, so that retention can free space.
+            LOG.warn("A lost producer snapshot was not restored file={} reason={}", path, e.getMessage());
         }
     }
 

@@ -6,6 +6,7 @@ import io.moldau.log.LogFixture;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.storage.SimulatedStorage;
+import io.moldau.log.storage.SimulatedStorage.Unforced;
 import io.moldau.testing.MockTime;
 import io.moldau.testing.Seeds;
 import java.io.IOException;
@@ -20,7 +21,7 @@ import java.util.TreeMap;
 /// appended twice.
 class ProducerHistoryTest {
 
-    @Seeds(count = 300)
+    @Seeds(count = 1000)
     void producersOutliveTruncationsDeletionsAndRestarts(long seed) throws IOException {
         new History(seed).run();
     }
@@ -55,7 +56,7 @@ class ProducerHistoryTest {
         }
 
         private String step(PartitionLog log) throws IOException {
-            return switch (random.nextInt(20)) {
+            return switch (random.nextInt(21)) {
                 case 0, 1, 2, 3 -> {
                     log.roll();
                     yield "roll";
@@ -81,6 +82,13 @@ class ProducerHistoryTest {
                 case 12 -> {
                     log.flushRecords();
                     yield "flush records";
+                }
+                case 13 -> {
+                    storage.cutPower(random.nextBoolean() ? Unforced.LOST : Unforced.RANDOM);
+                    reopen("power loss");
+                    long end = fixture.log().logEndOffset();
+                    producers.subList((int) end, producers.size()).clear();
+                    yield "power loss, end " + end;
                 }
                 default -> append();
             };
