@@ -106,6 +106,16 @@ class ReleasedNamesTest {
         ReleasedNames.check("routes", names);
     }
 
+    /// Helm refuses a value that the schema lacks.
+    @Test
+    void chartValues() throws IOException {
+        JsonNode schema = new ObjectMapper()
+                .readTree(Checkout.file("docker/helm/moldau/values.schema.json").toFile());
+        addFields(schema, schema, "", Set.of());
+
+        ReleasedNames.check("chart-values", names);
+    }
+
     /// @param above the references that led here; a schema that contains itself is listed once
     private void addFields(JsonNode api, JsonNode schema, String prefix, Set<String> above) {
         if (schema.has("$ref")) {
