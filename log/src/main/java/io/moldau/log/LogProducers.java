@@ -37,6 +37,7 @@ final class LogProducers {
     private ProducerStates states = new ProducerStates();
     private long firstUnstableOffset = Long.MAX_VALUE;
     private long newestSnapshot = -1;
+    private long snapshotAtStart = -1;
     private int bytesSinceSnapshot;
     /// What is counted for the states in the node's share.
     private volatile long countedBytes;
@@ -310,8 +311,14 @@ final class LogProducers {
         var replaced = newestSnapshot;
         newestSnapshot = offset;
         bytesSinceSnapshot = 0;
+        if (replaced == log.view().localLogStartOffset() && replaced != snapshotAtStart) {
+            // A truncation to the start needs it, in place of that at an earlier start.
+            long earlier = snapshotAtStart;
+            snapshotAtStart = replaced;
+            replaced = earlier < replaced ? earlier : -1;
+        }
         // One taken in the middle of a segment is only worth keeping until the next.
-        if (replaced >= 0 && !log.isSegmentBase(replaced)) {
+        if (replaced >= 0 && replaced != log.view().localLogStartOffset() && !log.isSegmentBase(replaced)) {
             home.delete(home.snapshot(replaced));
         }
     }

@@ -215,7 +215,11 @@ final class LogTruncation {
             beforeCut(offset);
             if (producerSnapshot.length > 0) {
                 // Durable first: after a crash the empty log must not lack its open transactions.
-                home.prepare(() -> environment.storage().replace(home.snapshot(offset), producerSnapshot, true));
+                home.prepare(() -> {
+                    environment.storage().replace(home.snapshot(offset), producerSnapshot, true);
+                    // The folder of a new replica has no durable name yet.
+                    environment.storage().syncDirectory(home.place().logDir());
+                });
             }
             DescriptorReserve.runWith(() -> startAgain(offset, producerSnapshot));
         } catch (IOException e) {

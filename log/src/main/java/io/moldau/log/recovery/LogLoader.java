@@ -163,8 +163,7 @@ public final class LogLoader {
         var gaps = new GapCheck(storage, directory, known, segments, scratch, finder);
         new MissingFilesCheck(directory, known, segments, scratch).refuseIfFilesAreMissing(gaps);
         if (segments.isEmpty()) {
-            boolean hasSnapshot = snapshots.contains(known.logStartOffset());
-            var producers = hasSnapshot ? producersAt(known.logStartOffset()) : new ProducerStates();
+            var producers = producersWithoutSegments(known.logStartOffset());
             return new LoadedLog(
                     List.of(),
                     known.logStartOffset(),
@@ -173,7 +172,7 @@ public final class LogLoader {
                     -1,
                     false,
                     producers,
-                    hasSnapshot && !snapshots.isEmpty() ? snapshots.last() : -1,
+                    snapshots.isEmpty() ? -1 : snapshots.last(),
                     0,
                     0);
         }
@@ -226,9 +225,7 @@ public final class LogLoader {
                 .truncateFromStart(logStartOffset);
         int ledEpoch = EpochRecovery.ledEpoch(
                 epochsInFile.orElse(LeaderEpochHistory.EMPTY), epochs, logStartOffset, endOffset);
-        var producers = walk.nextOffset < endOffset && snapshots.contains(endOffset)
-                ? producersAt(endOffset)
-                : walk.producers.finish(endOffset);
+        var producers = walk.producers.finish(endOffset);
         saveSkippedRange(producers);
         long newestSnapshot = snapshots.isEmpty() ? -1 : snapshots.last();
         return new LoadedLog(
@@ -245,10 +242,17 @@ public final class LogLoader {
     }
 
     /// For a log that was being emptied when the process ended. A tiered one continues the producers of its snapshot.
-    private ProducerStates producersAt(long start) throws IOException {
-        return new ProducerRecovery(storage, directory, topicId, partition, segments, snapshots, producerMemory)
-                .readUpTo(start, 0, start, nowMs, producerIdExpirationMs)
-                .finish();
+    /// Any other snapshot is of the removed records, and must not pass for that of the next ones.
+    private ProducerStates producersWithoutSegments(long start) throws IOException {
+        if (snapshots.isEmpty()) {
+            return new ProducerStates();
+        }
+        var recovery =
+                new ProducerRecovery(storage, directory, topicId, partition, segments, snapshots, producerMemory);
+        if (!snapshots.contains(start)) {
+            recovery.deleteSnapshotsAfter(-1);
+        }
+        return recovery.readUpTo(start, 0, start, nowMs, producerIdExpirationMs).finish();
     }
 
     /// Before any append: the abort of a skipped transaction is not indexed, and only this file has a later start

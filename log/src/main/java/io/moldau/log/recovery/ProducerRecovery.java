@@ -119,10 +119,11 @@ public final class ProducerRecovery {
     /// For a log whose end is still to be found: who checks its batches hands them on, so that they are read once.
     ///
     /// @param rebuiltFrom aborted transactions that end at or behind this offset go into the transaction indexes
-    ///     again, and no later snapshot is used
+    ///     again, and no later snapshot is used unless it is at or below the log start
     Replay begin(long logStartOffset, long rebuiltFrom, long nowMs, long expirationMs) throws IOException {
         refuseOthersSnapshots();
-        for (var offset = snapshots.floor(rebuiltFrom); offset != null; offset = snapshots.lower(offset)) {
+        long latest = Math.max(rebuiltFrom, logStartOffset);
+        for (var offset = snapshots.floor(latest); offset != null; offset = snapshots.lower(offset)) {
             var path = SegmentFiles.path(directory, offset, SegmentFiles.PRODUCER_SNAPSHOT);
             var content = DerivedFiles.readAll(storage, path);
             var parsed = ProducerSnapshot.parse(content, nowMs, expirationMs, memory);
@@ -374,7 +375,7 @@ public final class ProducerRecovery {
                     || (!segments.isEmpty() && segments.getLast().baseOffset() == endOffset)) {
                 restoreSnapshot(endOffset);
             }
-            removeStray();
+            removeStray(logStartOffset);
             ProducerStates result = isOutdated(endOffset) ? fromSegmentsAlone(endOffset) : states;
             SkippedRangeFile.restore(storage, directory, result, logStartOffset, endOffset);
             memory.fitLoading(result, nowMs);
@@ -440,15 +441,15 @@ public final class ProducerRecovery {
         }
     }
 
-    /// Only a snapshot at the beginning of a segment, or the newest one, is of any further use.
-    private void removeStray() throws IOException {
+    /// Only a snapshot at the beginning of a segment or of the log, or the newest one, is of any further use.
+    private void removeStray(long logStartOffset) throws IOException {
         if (snapshots.isEmpty()) {
             return;
         }
         long newest = snapshots.last();
         for (long offset : List.copyOf(snapshots)) {
             boolean ofSegment = segments.stream().anyMatch(s -> s.baseOffset() == offset);
-            if (!ofSegment && offset != newest) {
+            if (!ofSegment && offset != newest && offset != logStartOffset) {
                 delete(offset);
             }
         }
