@@ -294,6 +294,7 @@ public final class ReplicaLoader {
             Partition partition, FollowerTerm term, SavedChain chain, SavedRange piece, PieceIndex.Chunk chunk) {
         try {
             ByteBuffer bytes = context.store().batches(prefix(chain), piece, chunk);
+            uploads.closeLargeSegment(partition);
             return append(partition, term, stale.adjust(chain, notInLog(partition, bytes)));
         } catch (StoreException | RuntimeException e) {
             return CompletableFuture.failedFuture(e);

@@ -6,6 +6,7 @@ import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.PartitionRegistry;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.log.retention.RetentionPolicy;
+import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.space.DirectorySpace;
 import io.moldau.log.space.SpaceLevel;
 import io.moldau.metadata.image.TiersImage;
@@ -24,6 +25,9 @@ final class UploadWait {
 
     /// After a commit, the segments are deleted and the disk is checked again within this time.
     private static final long RELEASE_MS = 10_000;
+
+    /// A smaller segment would not free enough to be worth an object.
+    private static final int MIN_SEGMENT_BYTES = 1 << 20;
 
     private enum Volume {
         NOT_TIERED,
@@ -82,6 +86,23 @@ final class UploadWait {
         if (!expired.isEmpty()
                 && expired.getLast().endOffset() > partition.log().view().activeSegmentBaseOffset()) {
             partition.rollSegment();
+        }
+    }
+
+    /// A segment is uploaded only after its transactions have ended, and their markers need space too. So the active
+    /// segments of all lanes may take only half of the free space, or a full disk would stay full.
+    void closeLargeSegment(Partition partition) {
+        long usable = partition.log().space().state().usableBytes();
+        if (usable >= 0
+                && partition.settings().tier().limitsLocalLog()
+                && activeBytes(partition) >= Math.max(MIN_SEGMENT_BYTES, usable / 2 / ReplicaLoader.LANES)) {
+            partition.rollSegment();
+        }
+    }
+
+    private static int activeBytes(Partition partition) {
+        try (SegmentSet log = partition.log().pinSegments()) {
+            return log == null ? 0 : log.activeSize();
         }
     }
 

@@ -11,6 +11,7 @@ import io.moldau.log.storage.LogStorage;
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.node.Ran;
 import io.moldau.testing.Await;
+import io.moldau.testing.LiveFiles;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
 import java.io.File;
@@ -123,6 +124,13 @@ class TieredRestoreIT {
         moldau("backup restore").succeeded();
 
         assertAllCommittedRecordsAreRead();
+        // The reported space does not limit writes, so a fast restore succeeds even with segments that do not fit.
+        try (Stream<Path> files =
+                Stream.concat(LiveFiles.walk(folder.resolve("restored-1")), LiveFiles.walk(folder.resolve("tier")))) {
+            assertThat(files.filter(it -> it.toString().endsWith(".log")))
+                    .isNotEmpty()
+                    .allMatch(it -> it.toFile().length() < capacityBytes / PARTITIONS / 2);
+        }
     }
 
     @Test
