@@ -10,7 +10,8 @@ import java.util.stream.Collectors;
 /// The cuts that compete with a source's newest one for a restore, because they end a history that it does not
 /// continue. Nothing in the store shows which is the original's, so only the operator can choose.
 ///
-/// @param others newest first; empty if the source has one history
+/// @param others the ends of other histories, and then those of earlier activations, each newest first; empty if the
+///     source has one history
 public record RivalCuts(CutName newest, List<CutName> others) {
     /// Each reads two cuts.
     private static final int MAX_COMPARISONS = 8;
@@ -55,7 +56,6 @@ public record RivalCuts(CutName newest, List<CutName> others) {
                 others.add(cut);
             }
         }
-        others.sort(Comparator.comparingLong(CutName::timeMs).reversed());
         return new RivalCuts(chosen, others);
     }
 
@@ -109,7 +109,7 @@ public record RivalCuts(CutName newest, List<CutName> others) {
         return "Source " + newest.source() + " has cuts of diverged histories, as from a cluster and a snapshot copy"
                 + " of it, or from before and after a rollback. Choose the cut to restore: " + option(newest) + " or "
                 + others.stream().limit(MAX_NAMED).map(RivalCuts::option).collect(Collectors.joining(" or "))
-                + (others.size() > MAX_NAMED ? ", or an older one from 'moldau backup list'." : ".");
+                + (others.size() > MAX_NAMED ? ", or another one from 'moldau backup list'." : ".");
     }
 
     private static String option(CutName cut) {

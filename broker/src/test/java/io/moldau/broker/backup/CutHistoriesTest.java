@@ -63,8 +63,8 @@ class CutHistoriesTest {
             aba,   1, 0,  a copy's cut before the original's next one
             aabab, 2, 1,  the same after several cuts
             abca,  2, 1 0, the copy has had an election
-            abacdc, 4, 3 2 1, an earlier drill
-            abacd, 4, 3 2 1, the same while the second drill's cut is the newest
+            abacdc, 4, 2 1 3, an earlier drill
+            abacd, 4, 2 1 3, the same while the second drill's cut is the newest
             aabab, 1, '', no other cut is that old
             ccdaba, 2, '', before the snapshot's activation
             aabbc, 3, '', failovers
@@ -92,6 +92,17 @@ class CutHistoriesTest {
         CutName chosen = store.cuts().reversed().get(1);
 
         assertThat(days(RivalCuts.of(store, chosen, store.cuts()).others())).containsExactly("0");
+    }
+
+    @Test
+    void manyElectionsDoNotHideTheOriginalsLastCut() throws Exception {
+        String cuts = "010123456789";
+        for (int day = 0; day < cuts.length(); day++) {
+            write(day, cuts.charAt(day));
+        }
+
+        assertThat(RivalCuts.of(store, store.cuts().getFirst(), store.cuts()).describe())
+                .contains("(activation 0000)");
     }
 
     @Test
