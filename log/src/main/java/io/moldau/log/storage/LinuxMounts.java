@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// Identifies a mount of an ext4, XFS or Btrfs file system.
 ///
@@ -42,7 +43,8 @@ final class LinuxMounts {
                     .orElse(null);
         } catch (IOException | InvalidPathException e) {
             // Other systems and sandboxes have no mount table, and the directory works without it.
-            LOG.debug("The file system is unknown path={}", path, e);
+            LOG.atLevel(Files.exists(MOUNT_INFO) ? Level.WARN : Level.DEBUG)
+                    .log("A new mount of a Btrfs volume would not be recognised path={} cause={}", path, e.toString());
             return null;
         }
     }
