@@ -17,13 +17,14 @@ import org.slf4j.LoggerFactory;
 
 /// Uploads a piece that the store has lost again, from the leader's segments. It gets the same name and the same
 /// records, so it needs no commit. Every method blocks.
-record PieceRepair(TierStore tiers, UploadQuota quota, Partition partition, TierPointer tier) {
+record PieceRepair(TierStore tiers, UploadQuota quota, Partition partition, TierLeader leader, TierPointer tier) {
     private static final Logger LOG = LoggerFactory.getLogger(PieceRepair.class);
 
     /// Each lists the store.
     private static final int MAX_ATTEMPTS = 3;
 
-    /// Repairs the first incomplete piece that begins in the local segments, and whose records they have exactly.
+    /// Repairs the next incomplete piece that begins in the local segments, and whose records they have exactly. It
+    /// continues after those that the last call could not repair, so that they do not block the others.
     ///
     /// @param corruptOffset in a piece that was found corrupt, which a listing does not show; -1 for none
     /// @return false if there is none among the first few
@@ -50,12 +51,14 @@ record PieceRepair(TierStore tiers, UploadQuota quota, Partition partition, Tier
                 return true;
             }
             var objects = new TierObjects(tiers.objects(), tiers.prefix(partition), tier);
+            first = Math.max(first, manifest.pieceFor(leader.repairFromOffset));
             for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
                 TierObjects.Needed missing = objects.firstMissing(
                         new TierManifest(pieces.subList(first, pieces.size()), List.of()), _ -> {});
                 if (missing == null
                         || missing.name().equals(tier.manifest())
                         || missing.endOffset() > log.lastStableOffset()) {
+                    leader.repairFromOffset = 0;
                     return false;
                 }
                 int number = manifest.pieceFor(missing.endOffset() - 1);
@@ -63,6 +66,7 @@ record PieceRepair(TierStore tiers, UploadQuota quota, Partition partition, Tier
                     return true;
                 }
                 first = number + 1;
+                leader.repairFromOffset = missing.endOffset();
             }
             return false;
         }

@@ -88,6 +88,9 @@ final class TierLeader {
     /// When a repair may follow one that uploaded nothing. Each attempt lists the store.
     long nextRepairNanos;
 
+    /// The end of the last piece that this round of repairs has passed over.
+    long repairFromOffset;
+
     /// What the last listing lacked, with the remedy. Any thread may read it.
     volatile @Nullable String missingObject;
 

@@ -73,8 +73,8 @@ final class TierLeaders {
             } else if (tiers.corruptReads.causeIn(() -> tiers.prefix(partition)) instanceof String cause) {
                 stalled.add(partition.topicPartition() + " blocks a consumer or a new replica: " + cause
                         + " Restore that object. If the leader still has those records, move the object out of the"
-                        + " store instead, and it is uploaded again. As a last resort, move consumers past its records,"
-                        + " or give them up with DeleteRecords.");
+                        + " store instead, and it is uploaded again; if a follower has them, make it the leader first."
+                        + " As a last resort, move consumers past its records, or give them up with DeleteRecords.");
             }
         }
         if (stalled.isEmpty()) {

@@ -258,7 +258,7 @@ final class TierTask implements Task {
         }
         leader.nextRepairNanos = now + intervalNanos;
         try {
-            if (tier.hasRecords() && new PieceRepair(tiers, quota, partition, tier).repairNext(corruptOffset)) {
+            if (tier.hasRecords() && new PieceRepair(tiers, quota, partition, leader, tier).repairNext(corruptOffset)) {
                 leader.nextRepairNanos = now;
                 busy = true;
             }
