@@ -11,15 +11,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -71,11 +76,7 @@ class PieceRepairTest {
         try (TestCluster cluster = twoBrokers()) {
             produce(cluster);
             Await.until("two pieces are uploaded", WAIT, () -> offset(cluster, OffsetSpec.latestTiered()) == 5);
-            try (var segment = new RandomAccessFile(
-                    data.resolve("node-2/orders-0/00000000000000000000.log").toFile(), "rw")) {
-                segment.seek(100_000);
-                segment.writeLong(-1);
-            }
+            corruptSegment(0);
 
             for (Path piece : objects(".log")) {
                 Files.delete(piece);
@@ -85,6 +86,58 @@ class PieceRepairTest {
             expireLocalSegments(cluster);
             Await.until("the segments are deleted", WAIT, () -> offset(cluster, OffsetSpec.earliestLocal()) >= 6);
             assertAllRecordsAreRead(cluster);
+        }
+    }
+
+    @Test
+    void piecesThatCannotBeRepairedDoNotBlockLaterOnes() throws Exception {
+        try (TestCluster cluster = twoBrokers()) {
+            produce(cluster, List.of(2), Collections.nCopies(16, VALUES.getFirst()));
+            Await.until("five pieces are uploaded", WAIT, () -> offset(cluster, OffsetSpec.latestTiered()) == 14);
+            for (int baseOffset : List.of(0, 3, 6)) {
+                corruptSegment(baseOffset);
+            }
+
+            for (Path piece : objects(".log")) {
+                Files.delete(piece);
+            }
+
+            Await.until("the last two are back", WAIT, () -> objects(".log").size() == 2);
+        }
+    }
+
+    @Test
+    void aNewReplicaCopiesAllRecordsIfTheLeaderHasThemLocally() throws Exception {
+        try (TestCluster cluster = twoBrokers();
+                Admin admin = admin(cluster)) {
+            produce(cluster, List.of(2), VALUES);
+            Await.until("two pieces are uploaded", WAIT, () -> offset(cluster, OffsetSpec.latestTiered()) == 5);
+            admin.deleteRecords(Map.of(ORDERS, RecordsToDelete.beforeOffset(1)))
+                    .all()
+                    .get();
+
+            admin.alterPartitionReassignments(Map.of(ORDERS, Optional.of(new NewPartitionReassignment(List.of(2, 1)))))
+                    .all()
+                    .get();
+
+            Await.until(
+                    "the replica is in sync",
+                    WAIT,
+                    () -> admin.listPartitionReassignments()
+                            .reassignments()
+                            .get()
+                            .isEmpty());
+            var copy = cluster.node(1).logDirs().get(new io.moldau.common.TopicPartition("orders", 0));
+            assertThat(Objects.requireNonNull(copy).view().localLogStartOffset())
+                    .isOne();
+        }
+    }
+
+    private void corruptSegment(int baseOffset) throws Exception {
+        Path file = data.resolve("node-2/orders-0/%020d.log".formatted(baseOffset));
+        try (var segment = new RandomAccessFile(file.toFile(), "rw")) {
+            segment.seek(100_000);
+            segment.writeLong(-1);
         }
     }
 
@@ -100,16 +153,20 @@ class PieceRepairTest {
     }
 
     private static void produce(TestCluster cluster) throws Exception {
+        produce(cluster, List.of(2, 1), VALUES);
+    }
+
+    private static void produce(TestCluster cluster, List<Integer> replicas, List<String> values) throws Exception {
         try (Admin admin = admin(cluster);
                 var producer = new KafkaProducer<>(
                         Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers()),
                         new StringSerializer(),
                         new StringSerializer())) {
-            admin.createTopics(List.of(new NewTopic("orders", Map.of(0, List.of(2, 1)))
+            admin.createTopics(List.of(new NewTopic("orders", Map.of(0, replicas))
                             .configs(Map.of("remote.storage.enable", "true"))))
                     .all()
                     .get();
-            for (String value : VALUES) {
+            for (String value : values) {
                 producer.send(new ProducerRecord<>("orders", value)).get();
             }
         }

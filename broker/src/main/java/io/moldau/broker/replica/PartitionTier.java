@@ -106,7 +106,11 @@ public record PartitionTier(Partition partition) {
             return false;
         }
         long localStart = partition.log().view().localLogStartOffset();
-        if (fetch.offset() < Math.max(localStart, tier.startOffset())) {
+        if (localStart <= tier.startOffset()) {
+            // All records are local, so the follower copies them and does not need the store.
+            return false;
+        }
+        if (fetch.offset() < localStart) {
             return true;
         }
         boolean atEnd = fetch.offset() == tier.endOffset() && fetch.lastFetchedEpoch() == tier.endEpoch();
@@ -114,7 +118,6 @@ public record PartitionTier(Partition partition) {
         return fetch.offset() == localStart
                 && fetch.lastFetchedEpoch() >= 0
                 && !atEnd
-                && localStart > tier.startOffset()
                 && fetch.lastFetchedEpoch() < partition.log().epochForOffset(localStart);
     }
 
