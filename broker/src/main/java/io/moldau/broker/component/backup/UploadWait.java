@@ -4,6 +4,7 @@ import io.moldau.broker.component.tier.LocalSegments;
 import io.moldau.broker.config.StoreKeys;
 import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.PartitionRegistry;
+import io.moldau.common.ApiException;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.log.retention.RetentionPolicy;
 import io.moldau.log.segment.SegmentSet;
@@ -13,10 +14,14 @@ import io.moldau.metadata.image.TiersImage;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Slows the restore of tiered partitions to the rate of their uploads, so that a history can be larger than the disks.
 /// A restore does not depend on the tier: while uploads fail, it continues as far as the disk allows. Thread-safe.
 final class UploadWait {
+    private static final Logger LOG = LoggerFactory.getLogger(UploadWait.class);
+
     /// One is uploaded while the next is loaded.
     private static final int MAX_EXPIRED_SEGMENTS = 2;
 
@@ -93,10 +98,19 @@ final class UploadWait {
     /// segments of all lanes may take only half of the free space, or a full disk would stay full.
     void closeLargeSegment(Partition partition) {
         long usable = partition.log().space().state().usableBytes();
-        if (usable >= 0
-                && partition.settings().tier().limitsLocalLog()
-                && activeBytes(partition) >= Math.max(MIN_SEGMENT_BYTES, usable / 2 / ReplicaLoader.LANES)) {
+        if (usable < 0
+                || !partition.settings().tier().limitsLocalLog()
+                || activeBytes(partition) < Math.max(MIN_SEGMENT_BYTES, usable / 2 / ReplicaLoader.LANES)) {
+            return;
+        }
+        try {
             partition.rollSegment();
+        } catch (ApiException e) {
+            if (partition.log().space().level() != SpaceLevel.FULL) {
+                throw e;
+            }
+            // The append waits for space or reports the full disk, and the next one tries again.
+            LOG.debug("A segment was not rolled partition={}", partition.topicPartition(), e);
         }
     }
 
