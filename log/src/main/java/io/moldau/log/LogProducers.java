@@ -37,6 +37,7 @@ final class LogProducers {
     private ProducerStates states = new ProducerStates();
     private long firstUnstableOffset = Long.MAX_VALUE;
     private long newestSnapshot = -1;
+    // The last one that was kept for being at the local start, so that only one such file stays.
     private long snapshotAtStart = -1;
     private int bytesSinceSnapshot;
     /// What is counted for the states in the node's share.
