@@ -80,6 +80,10 @@ record PieceRepair(TierStore tiers, UploadQuota quota, Partition partition, Tier
         Piece lost = pieces.get(number);
         PieceIndex stored = storedIndex(lost);
         long from = stored == null ? startOf(pieces, number) : stored.baseOffset();
+        if (stored == null && from < log.localLogStartOffset()) {
+            // A rebuild of the transaction indexes leaves out the released segments.
+            return false;
+        }
         SegmentPiece piece;
         try {
             piece = SegmentPiece.ofRange(
