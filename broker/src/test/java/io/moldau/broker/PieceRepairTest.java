@@ -116,21 +116,52 @@ class PieceRepairTest {
                     .all()
                     .get();
 
-            admin.alterPartitionReassignments(Map.of(ORDERS, Optional.of(new NewPartitionReassignment(List.of(2, 1)))))
-                    .all()
-                    .get();
-
-            Await.until(
-                    "the replica is in sync",
-                    WAIT,
-                    () -> admin.listPartitionReassignments()
-                            .reassignments()
-                            .get()
-                            .isEmpty());
-            var copy = cluster.node(1).logDirs().get(new io.moldau.common.TopicPartition("orders", 0));
-            assertThat(Objects.requireNonNull(copy).view().localLogStartOffset())
-                    .isOne();
+            assertThat(localStartOfNewReplica(cluster, admin)).isOne();
         }
+    }
+
+    @Test
+    void aNewReplicaStartsAtTheTiersEndIfTheOnlyLocalCopyIsCorrupt() throws Exception {
+        try (TestCluster cluster = twoBrokers();
+                Admin admin = admin(cluster)) {
+            produce(cluster, List.of(2), VALUES);
+            Await.until("two pieces are uploaded", WAIT, () -> offset(cluster, OffsetSpec.latestTiered()) == 5);
+            corruptSegment(3);
+
+            assertThat(localStartOfNewReplica(cluster, admin)).isEqualTo(6);
+        }
+    }
+
+    /// The transaction index of such a segment may lack its aborts.
+    @Test
+    void aReleasedSegmentRepairsOnlyAPieceThatHasItsIndex() throws Exception {
+        try (TestCluster cluster = twoBrokers()) {
+            produce(cluster, List.of(2), VALUES);
+            expireLocalSegments(cluster);
+            Await.until("the segments are released", WAIT, () -> offset(cluster, OffsetSpec.earliestLocal()) >= 6);
+            List<Path> pieces = objects(".log").stream().sorted().toList();
+            Path first = pieces.get(0);
+            Path second = pieces.get(1);
+
+            Files.delete(first.resolveSibling(first.getFileName().toString().replace(".log", ".index")));
+            Files.delete(first);
+            Files.delete(second);
+
+            Await.until("the second piece is back", WAIT, () -> Files.exists(second));
+            assertThat(first).doesNotExist();
+        }
+    }
+
+    private static long localStartOfNewReplica(TestCluster cluster, Admin admin) throws Exception {
+        admin.alterPartitionReassignments(Map.of(ORDERS, Optional.of(new NewPartitionReassignment(List.of(2, 1)))))
+                .all()
+                .get();
+        Await.until(
+                "the replica is in sync",
+                WAIT,
+                () -> admin.listPartitionReassignments().reassignments().get().isEmpty());
+        var copy = cluster.node(1).logDirs().get(new io.moldau.common.TopicPartition("orders", 0));
+        return Objects.requireNonNull(copy).view().localLogStartOffset();
     }
 
     private void corruptSegment(int baseOffset) throws Exception {

@@ -105,6 +105,9 @@ public record PartitionTier(Partition partition) {
         if (!tier.hasRecords() || fetch.lastFetchedEpoch() == FollowerFetch.COMPARING) {
             return false;
         }
+        if (fetch.offset() < tier.endOffset() && isLostLocally(fetch.offset())) {
+            return true;
+        }
         long localStart = partition.log().view().localLogStartOffset();
         if (localStart <= tier.startOffset()) {
             // All records are local, so the follower copies them and does not need the store.
@@ -119,6 +122,11 @@ public record PartitionTier(Partition partition) {
                 && fetch.lastFetchedEpoch() >= 0
                 && !atEnd
                 && fetch.lastFetchedEpoch() < partition.log().epochForOffset(localStart);
+    }
+
+    /// Whether the record is corrupt here, and no replica could repair it.
+    private boolean isLostLocally(long offset) {
+        return partition.log().damages().stream().anyMatch(it -> it.hopeless() && it.holds(offset));
     }
 
     /// Whether the local log lacks the tier's last record, or has another one there, as after an unclean election.
