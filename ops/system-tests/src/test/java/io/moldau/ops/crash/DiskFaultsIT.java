@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
@@ -38,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// its power too, and what a failed force was for is gone whatever forces came later.
 ///
 /// A directory that fails takes its own partitions with it, names the file, and the others lead. A node whose last
-/// directory fails, or whose metadata can no longer be written, ends.
+/// directory fails, or whose metadata gets an I/O error, ends. A controller whose log finds the disk full pauses.
 ///
 /// `-Dmoldau.long=true` draws fifty faults.
 @RunsIn({Part.CI, Part.DISK_FAULTS})
@@ -56,6 +57,8 @@ class DiskFaultsIT {
         OFFLINE,
         /// The process ends.
         ENDS,
+        /// The controller pauses and the process stays. It continues if the fault has passed.
+        PAUSES,
         /// A full disk may pass: whatever happens, the clients are served.
         SERVED
     }
@@ -91,6 +94,16 @@ class DiskFaultsIT {
                 .toList());
     }
 
+    @Test
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    @RunsIn(Part.DISK_FAULTS)
+    void aMetadataLogWithoutSpacePausesItsController() throws Exception {
+        run(Stream.of(Call.WRITE, Call.FORCE)
+                .flatMap(call -> Stream.of(1, 0).map(count -> new Rule(call, ENOSPC, 0, count, METADATA_LOG)))
+                .map(rule -> new Case(Expected.PAUSES, List.of(rule)))
+                .toList());
+    }
+
     private static long seed() {
         return Long.getLong("moldau.seed", System.nanoTime() & 0xffff);
     }
@@ -123,13 +136,12 @@ class DiskFaultsIT {
         };
     }
 
-    /// A full disk ends the process only if it hits the log: the commit mark and snapshots are tried again.
+    /// A full disk pauses the controller only if it hits the log: the commit mark and snapshots are tried again.
     private static Case metadataFault(Random random, Outcome outcome, int count) {
         var call = random.nextBoolean() ? Call.WRITE : Call.FORCE;
         String path = outcome == EIO || random.nextBoolean() ? METADATA : METADATA_LOG;
-        return new Case(
-                outcome == EIO || path.equals(METADATA_LOG) ? Expected.ENDS : Expected.SERVED,
-                List.of(new Rule(call, outcome, 0, count, path)));
+        Expected whenFull = path.equals(METADATA_LOG) ? Expected.PAUSES : Expected.SERVED;
+        return new Case(outcome == EIO ? Expected.ENDS : whenFull, List.of(new Rule(call, outcome, 0, count, path)));
     }
 
     private void run(List<Case> cases) throws Exception {
@@ -175,6 +187,7 @@ class DiskFaultsIT {
                     switch (each.expected()) {
                         case OFFLINE -> offline(cluster, node, said);
                         case ENDS -> cluster.await("the node to end after " + each, SOON, () -> !node.alive());
+                        case PAUSES -> pauses(cluster, node, said, each.rules().getFirst());
                         case SERVED -> {
                             // The round waits for that.
                         }
@@ -215,6 +228,19 @@ class DiskFaultsIT {
                 SOON,
                 () -> cluster.view().partitions(ChaosRun.TOPIC).stream()
                         .anyMatch(partition -> partition.isr().stream().anyMatch(it -> it.id() == node.id())));
+    }
+
+    private static void pauses(ClusterProcesses cluster, NodeHandle node, long said, Rule rule) throws Exception {
+        String hazard = "kind=metadata_disk_stalled subject=\"space in";
+        cluster.await(
+                "the controller to pause", SOON, () -> saidSince(node, said).contains("hazard " + hazard));
+        if (rule.count() == 1) {
+            cluster.await(
+                    "the controller to continue",
+                    SOON,
+                    () -> saidSince(node, said).contains("cleared " + hazard));
+        }
+        assertThat(node.alive()).as("the node runs").isTrue();
     }
 
     private static String saidSince(NodeHandle node, long position) throws IOException {

@@ -343,7 +343,8 @@ final class PowerCut {
         if (channel.size() > change.sizeBefore()) {
             if (end > change.sizeBefore()) {
                 long from = Math.max(change.offset(), change.sizeBefore());
-                channel.write(ByteBuffer.allocate((int) (change.end() - from)), from);
+                // A write that only overwrote has added no bytes.
+                channel.write(ByteBuffer.allocate((int) Math.max(0, change.end() - from)), from);
             } else {
                 channel.truncate(change.sizeBefore());
             }
