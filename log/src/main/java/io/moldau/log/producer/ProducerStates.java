@@ -53,7 +53,7 @@ public final class ProducerStates {
             }
         }
         if (entry != null && epoch < entry.producerEpoch) {
-            return staleEpoch(entry, batch);
+            return staleEpoch(entry.producerEpoch, batch);
         }
         if (batch.isTransactional() && terms.check() != TransactionTerms.Check.NONE) {
             var refused = checkVerified(entry, batch, terms);
@@ -64,7 +64,9 @@ public final class ProducerStates {
         if (fromClient) {
             var refused = checkSequence(entry, batch);
             if (refused != null) {
-                return refused;
+                // A replaced leader can get the first batch of a later epoch without the marker before it.
+                var asked = verifications.of(batch.producerId());
+                return asked != null && epoch < asked.epoch() ? staleEpoch(asked.epoch(), batch) : refused;
             }
         }
         if (entry != null && entry.currentTxnFirstOffset != ProducerEntry.NO_TRANSACTION && !batch.isTransactional()) {
@@ -80,14 +82,14 @@ public final class ProducerStates {
             ProducerEntry entry, RecordBatch batch, EndTransactionMarker marker, int transactionVersion) {
         short epoch = batch.producerEpoch();
         if (epoch < entry.producerEpoch) {
-            return staleEpoch(entry, batch);
+            return staleEpoch(entry.producerEpoch, batch);
         }
         if (transactionVersion >= TransactionTerms.EPOCH_BUMP_VERSION && epoch == entry.producerEpoch) {
             // Either a marker that is written once more, or one of an epoch behind which there is none. A late one
             // would end the producer's next transaction.
             boolean harmless = entry.currentTxnFirstOffset == ProducerEntry.NO_TRANSACTION || epoch == Short.MAX_VALUE;
             if (!harmless) {
-                return staleEpoch(entry, batch);
+                return staleEpoch(entry.producerEpoch, batch);
             }
         }
         return marker.coordinatorEpoch() < entry.coordinatorEpoch
@@ -99,11 +101,11 @@ public final class ProducerStates {
                 : SequenceCheck.IN_ORDER;
     }
 
-    private static SequenceCheck.Refused staleEpoch(ProducerEntry entry, RecordBatch batch) {
+    private static SequenceCheck.Refused staleEpoch(short seenEpoch, RecordBatch batch) {
         return new SequenceCheck.Refused(
                 Errors.INVALID_PRODUCER_EPOCH,
                 "Producer " + batch.producerId() + " sent epoch " + batch.producerEpoch()
-                        + ", the log has seen its epoch " + entry.producerEpoch
+                        + ", the log has seen its epoch " + seenEpoch
                         + ": another instance of it has taken over");
     }
 

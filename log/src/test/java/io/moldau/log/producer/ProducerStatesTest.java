@@ -80,6 +80,15 @@ class ProducerStatesTest {
     }
 
     @Test
+    void aProducerIsFencedByALaterEpochThatAwaitsVerification() {
+        send(8, 0, 2, true);
+        states.beginVerification(9, (short) 10, 0, TransactionTerms.ADDED, 0);
+
+        assertThat(error(send(8, 2, 2, true))).isEqualTo(Errors.INVALID_PRODUCER_EPOCH);
+        assertThat(error(send(10, 1, 1, true))).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+    }
+
+    @Test
     void transactionsHoldBackTheirFirstOffset() {
         send(0, 0, 2, true);
         send(0, 2, 2, true);

@@ -281,12 +281,20 @@ class ProducerRulesParityTest {
                     && isForgottenByTheirs(header.producerId(), it.lastOffset())) {
                 assertThat(told).isIn("OUT_OF_ORDER_SEQUENCE_NUMBER", "INVALID_TXN_STATE");
                 count("known for longer");
+            } else if (told.equals("OUT_OF_ORDER_SEQUENCE_NUMBER") && isBehindVerification(header)) {
+                same(outcome, "INVALID_PRODUCER_EPOCH");
             } else {
                 same(outcome, told);
             }
             if (outcome instanceof AppendOutcome.Appended) {
                 noteSequence(header);
             }
+        }
+
+        /// The reference compares the sequence with that of a later epoch, and reports a gap to a fenced producer.
+        private boolean isBehindVerification(RecordBatch batch) {
+            var pending = theirs.producerStateManager().verificationStateEntry(batch.producerId());
+            return pending != null && batch.producerEpoch() < pending.epoch();
         }
 
         /// The reference knows a producer's last five batches again, ours ten.
