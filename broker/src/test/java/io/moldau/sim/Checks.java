@@ -100,6 +100,7 @@ final class Checks {
             // An operator can destroy committed records, which the checkers below rule out.
             return;
         }
+        leaders.lookAtRetired(node);
         for (Partition partition : broker.partitions().onlinePartitions()) {
             Watched it = watched.get(partition);
             boolean first = it == null;
@@ -152,6 +153,7 @@ final class Checks {
 
     void crashed(SimulatedNode node, boolean lostPower) {
         logs.crashed(node, lostPower);
+        leaders.crashed(node);
         watched.values().removeIf(it -> it.node() == node);
         moves.remove(node);
         metadata.crashed(node);

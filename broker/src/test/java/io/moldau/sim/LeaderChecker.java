@@ -6,7 +6,9 @@ import io.moldau.broker.replica.Partition;
 import io.moldau.common.TopicIdPartition;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +36,11 @@ final class LeaderChecker {
     private final CommitChecker commits;
     private final Map<Epoch, Integer> leaders = new HashMap<>();
     private final Map<ClientView, Long> clients = new HashMap<>();
+
+    /// The replicas that led when they were last looked at.
+    private final List<Leading> leading = new ArrayList<>();
+
+    private record Leading(SimulatedNode node, TopicIdPartition id, Partition partition, Seen seen) {}
 
     LeaderChecker(SimulatedCluster cluster, LogChecker logs, CommitChecker commits) {
         this.cluster = cluster;
@@ -97,11 +104,42 @@ final class LeaderChecker {
                             logs.mirror(node.id(), id),
                             logs.loadedUpTo(node.id(), id));
         }
+        if (leads && !seen.leads) {
+            leading.add(new Leading(node, id, partition, seen));
+        } else if (!leads && seen.leads) {
+            leading.removeIf(it -> it.seen() == seen);
+        }
         seen.leads = leads;
         seen.leaderEpoch = epoch;
         seen.highWatermark = highWatermark;
         seen.lastStable = lastStable;
         seen.registration = registration;
+    }
+
+    /// A leader that its node has given up still runs the steps that were queued before, and they can commit records.
+    void lookAtRetired(SimulatedNode node) {
+        for (Iterator<Leading> each = leading.iterator(); each.hasNext(); ) {
+            Leading it = each.next();
+            if (it.node() != node || !it.partition().isRetired()) {
+                continue;
+            }
+            int highWatermark = (int) Math.min(
+                    it.partition().highWatermark(),
+                    logs.mirror(node.id(), it.id()).size());
+            if (highWatermark > it.seen().highWatermark) {
+                cluster.log().note(node, "committed", it.id().topicPartition(), highWatermark);
+                inSync(node, it.id(), it.seen().leaderEpoch, highWatermark, committed(it.id()));
+                commits.committed(node, it.id(), it.seen().leaderEpoch, highWatermark);
+                it.seen().highWatermark = highWatermark;
+            }
+            if (!it.partition().isLeader()) {
+                each.remove();
+            }
+        }
+    }
+
+    void crashed(SimulatedNode node) {
+        leading.removeIf(it -> it.node() == node);
     }
 
     private @Nullable PartitionRegistration committed(TopicIdPartition id) {
