@@ -117,6 +117,7 @@ final class Checks {
                 }
             }
             leaders.look(node, it.id(), partition, it.leader());
+            reassignments.look(node, it.id(), partition);
             if (queue != null) {
                 queue.look(broker, it.id());
             }

@@ -7,11 +7,14 @@ import io.moldau.metadata.partition.PartitionRegistration;
 import java.util.Map;
 
 /// A reassignment lowers no durability: when an added replica joins the ISR, it has fsynced the records that were
-/// committed before it was added.
+/// committed before it was added. One that joins by its election has fsynced its log when it begins to lead.
 final class MoveChecker {
     private final SimulatedCluster cluster;
     private final CommitChecker commits;
     private final Map<Checks.Replica, Integer> committedBefore = Checks.byReplica();
+
+    /// The leader epoch in which an added replica was elected from outside the ISR.
+    private final Map<Checks.Replica, Integer> electedIn = Checks.byReplica();
 
     MoveChecker(SimulatedCluster cluster, CommitChecker commits) {
         this.cluster = cluster;
@@ -26,9 +29,27 @@ final class MoveChecker {
             }
         }
         for (int node : before.addingReplicas()) {
-            if (now.isr().contains(node)
-                    && committedBefore.remove(new Checks.Replica(node, id)) instanceof Integer end) {
-                check(node, id, end);
+            var replica = new Checks.Replica(node, id);
+            if (now.isr().contains(node) && committedBefore.remove(replica) instanceof Integer end) {
+                if (now.leader() == node && now.addingReplicas().contains(node)) {
+                    electedIn.put(replica, now.leaderEpoch());
+                } else {
+                    check(node, id, end);
+                }
+            }
+        }
+    }
+
+    void look(SimulatedNode node, TopicIdPartition id, Partition partition) {
+        if (!electedIn.isEmpty()
+                && partition.isLeader()
+                && electedIn.remove(new Checks.Replica(node.id(), id), partition.leaderEpoch())) {
+            long end = partition
+                    .log()
+                    .endOffsetForEpoch(partition.leaderEpoch() - 1)
+                    .offset();
+            if (partition.log().flushedUpTo() < end) {
+                fail(node.id(), "leads", partition, end);
             }
         }
     }
@@ -42,10 +63,14 @@ final class MoveChecker {
                         == cluster.checks().metadata().brokerEpoch(node)
                 && broker.partitions().get(id.topicPartition()) instanceof HostedPartition.Online(Partition it)
                 && it.log().flushedUpTo() < end) {
-            cluster.fail(
-                    "node " + node + " has joined the ISR of " + id.topicPartition() + " with records fsynced up to "
-                            + it.log().flushedUpTo() + " of " + end,
-                    null);
+            fail(node, "has joined the ISR of", it, end);
         }
+    }
+
+    private void fail(int node, String event, Partition partition, long end) {
+        cluster.fail(
+                "node " + node + " " + event + " " + partition.topicPartition() + " with records fsynced up to "
+                        + partition.log().flushedUpTo() + " of " + end,
+                null);
     }
 }

@@ -108,7 +108,7 @@ public final class Partition {
     private volatile boolean retired;
     private volatile boolean soleReplica;
 
-    /// The election that waits until the log agrees with the tier. Written inside the mailbox.
+    /// The election that waits for the tier, a missed deletion or an fsync. Written inside the mailbox.
     volatile @Nullable PartitionRegistration deferredElection;
 
     /// That election, if the tier could not be read for it.
@@ -295,13 +295,7 @@ public final class Partition {
             raise(state.onDurable(flushes.durableEnd()));
             isr.proposeExpansion(state);
         } else {
-            boolean deletes = MissedDeletion.isPending(this, registration);
-            if (deletes || (topicSettings.tier().enabled() && tier().defersElection(registration.leaderEpoch()))) {
-                follow(registration.leaderEpoch(), PartitionRegistration.NO_LEADER, Errors.NOT_LEADER_OR_FOLLOWER);
-                deferredElection = registration;
-                if (deletes) {
-                    MissedDeletion.apply(this);
-                }
+            if (defersElection(registration)) {
                 return;
             }
             deferredElection = null;
@@ -333,6 +327,27 @@ public final class Partition {
         changed(0);
         completeWaits();
         completeLowWaits();
+    }
+
+    /// Inside the mailbox: starts the next step that the log needs before it may lead, if there is one.
+    private boolean defersElection(PartitionRegistration elected) {
+        if (MissedDeletion.isPending(this, elected)) {
+            defer(elected);
+            MissedDeletion.apply(this);
+        } else if (settings.tier().enabled() && tier().defersElection(elected.leaderEpoch())) {
+            defer(elected);
+        } else if (flushes.mustFlushBeforeLeading(elected)) {
+            defer(elected);
+            flushes.flushAndResumeElection();
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    private void defer(PartitionRegistration elected) {
+        follow(elected.leaderEpoch(), PartitionRegistration.NO_LEADER, Errors.NOT_LEADER_OR_FOLLOWER);
+        deferredElection = elected;
     }
 
     /// A replica outside the ISR may have other records of a later epoch at the offsets that this leader inherits.

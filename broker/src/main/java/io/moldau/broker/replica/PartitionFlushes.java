@@ -4,6 +4,7 @@ import io.moldau.broker.replica.Partition.Role;
 import io.moldau.common.ApiException;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.storage.StorageException;
+import io.moldau.metadata.partition.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +24,12 @@ final class PartitionFlushes {
 
     /// Owned by the mailbox: the last fsync could not begin, so the next append asks for it again.
     private boolean flushRefused;
+
+    /// Written inside the mailbox: whether the deferred election waits for the next fsync.
+    private volatile boolean electionWaits;
+
+    /// Owned by the mailbox: the last leader epoch whose election could not get its fsync.
+    private int refusedEpoch = -1;
 
     PartitionFlushes(Partition partition) {
         this.partition = partition;
@@ -82,6 +89,25 @@ final class PartitionFlushes {
         return mustForce() ? log.flushedUpTo() < endOffset : awaitsFlush(endOffset);
     }
 
+    /// Inside the mailbox. A replica that a reassignment adds can be elected before it has joined the ISR. Its
+    /// first change of the ISR can then end the reassignment, which deletes a replica with an fsynced copy.
+    boolean mustFlushBeforeLeading(PartitionRegistration elected) {
+        return elected.addingReplicas().contains(partition.services.localId())
+                && !(partition.role() instanceof Role.Leader)
+                && refusedEpoch != elected.leaderEpoch()
+                && log.flushedUpTo() < log.view().logEndOffset();
+    }
+
+    /// Inside the mailbox: requests an fsync, and resumes the deferred election after it.
+    void flushAndResumeElection() {
+        electionWaits = true;
+        commits.request();
+    }
+
+    boolean holdsElection() {
+        return electionWaits;
+    }
+
     void request() {
         commits.request();
     }
@@ -137,5 +163,13 @@ final class PartitionFlushes {
             commits.request();
         }
         partition.followerAppends.flushed(done, refusal);
+        if (electionWaits && (done || refusal != null)) {
+            electionWaits = false;
+            if (refusal != null) {
+                // Without a leader, nothing could free a full disk.
+                refusedEpoch = partition.role().leaderEpoch();
+            }
+            partition.resumeElection();
+        }
     }
 }

@@ -273,7 +273,7 @@ public record PartitionTier(Partition partition) {
     }
 
     public boolean isElectionDeferred() {
-        return partition.deferredElection != null;
+        return partition.deferredElection != null && !partition.flushes.holdsElection();
     }
 
     /// A replica that [#defersElection] in that epoch leads once it has started again at the end of the pointer,
