@@ -9,6 +9,7 @@ import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.storage.CorruptLogException;
 import io.moldau.log.storage.DiskException;
+import io.moldau.log.storage.FailedFsyncs;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
@@ -317,6 +318,10 @@ public final class LogLoader {
         var names = storage.list(directory);
         for (var name : names) {
             if (name.equals(REBUILD_MARKER) || name.equals(SkippedRangeFile.NAME)) {
+                continue;
+            }
+            if (FailedFsyncs.isMarker(name)) {
+                FailedFsyncs.repair(storage, directory.resolve(name));
                 continue;
             }
             if (name.endsWith(SegmentFiles.DELETED) || name.endsWith(SegmentFiles.CLEANED) || name.endsWith(".tmp")) {
