@@ -92,6 +92,10 @@ final class RaftFiles {
                     Math.max(log.lastTerm(), mark == null ? 0 : mark.term()), snapshot == null ? 0 : snapshot.term());
             restoreVote(current.resolve("raft-meta"), term);
             restoreVoters(current.resolve("raft-meta.conf"));
+            if (log.tail() instanceof RaftLogFiles.Tail tail) {
+                // After a failed fsync these bytes are only in the page cache, and no other fsync would write them.
+                DurableFiles.overwrite(tail.file(), tail.position(), tail.bytes());
+            }
             setAside(damaged);
             deleteCovered(log.obsolete());
             restoreDigests(snapshot);

@@ -37,7 +37,17 @@ final class RaftLogFiles {
     /// @param lastTerm its term
     /// @param seals of its files, as far as they are committed
     /// @param obsolete the files up to a gap or a corrupt file that a snapshot covers: Ratis would fail on those
-    record Contents(long first, long last, long lastTerm, List<Seal> seals, List<Path> obsolete) {}
+    /// @param tail null if the mark covers all entries
+    record Contents(
+            long first,
+            long last,
+            long lastTerm,
+            List<Seal> seals,
+            List<Path> obsolete,
+            @Nullable Tail tail) {}
+
+    /// The bytes of the open file from `position` on, which no fsync is known to have covered.
+    record Tail(Path file, int position, ByteBuffer bytes) {}
 
     /// What the file that begins with entry `start` holds up to entry `end`, in one number: committed entries never
     /// change.
@@ -67,6 +77,7 @@ final class RaftLogFiles {
     private long first = -1;
     private long last = -1;
     private long lastTerm;
+    private @Nullable Tail tail;
 
     private RaftLogFiles(CommitMark.@Nullable Mark mark, List<Seal> known) {
         this.mark = mark;
@@ -113,7 +124,8 @@ final class RaftLogFiles {
             obsolete.clear();
             segments.forEach(segment -> obsolete.add(segment.path()));
         }
-        return new Contents(reading.first, reading.last, reading.lastTerm, List.copyOf(reading.seals), obsolete);
+        return new Contents(
+                reading.first, reading.last, reading.lastTerm, List.copyOf(reading.seals), obsolete, reading.tail);
     }
 
     /// The log's files, oldest first.
@@ -176,12 +188,14 @@ final class RaftLogFiles {
         int at = HEADER.length;
         if (filled < at && isNewest && Arrays.equals(bytes, 0, filled, HEADER, 0, filled)) {
             // Made a moment before the end.
+            noteTail(segment, bytes, 0, filled);
             return;
         }
         if (filled < at || !Arrays.equals(bytes, 0, at, HEADER, 0, at)) {
             throw damaged(segment, 0, next);
         }
         Seal sealed = null;
+        int fsyncedBytes = 0;
         while (at < filled) {
             Entry entry = entryAt(bytes, at);
             if (entry == null || entry.index() != next || entry.term() < lastTerm) {
@@ -208,13 +222,24 @@ final class RaftLogFiles {
             last = next;
             lastTerm = entry.term();
             at = entry.next();
+            if (mark != null && next <= Math.max(mark.index(), mark.end())) {
+                fsyncedBytes = at;
+            }
             next++;
         }
+        noteTail(segment, bytes, fsyncedBytes, at);
         if (sealed != null) {
             seals.add(sealed);
         }
         if (segment.end() != OPEN_END && next != segment.end() + 1 && !isNewest) {
             throw damaged(segment, at, next);
+        }
+    }
+
+    /// Ratis closes a file only after its fsync.
+    private void noteTail(Segment segment, byte[] bytes, int from, int to) {
+        if (segment.end() == OPEN_END && from < to) {
+            tail = new Tail(segment.path(), from, ByteBuffer.wrap(bytes, from, to - from));
         }
     }
 

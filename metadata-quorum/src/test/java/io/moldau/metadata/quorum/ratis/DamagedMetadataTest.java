@@ -81,7 +81,7 @@ class DamagedMetadataTest {
     private final Map<String, Integer> flips = new TreeMap<>();
     private MetadataImage written = MetadataImage.EMPTY;
     private List<String> entries = List.of();
-    private RaftLogFiles.Contents log = new RaftLogFiles.Contents(-1, -1, 0, List.of(), List.of());
+    private RaftLogFiles.Contents log = new RaftLogFiles.Contents(-1, -1, 0, List.of(), List.of(), null);
 
     @BeforeAll
     void write(@TempDir Path root) throws Exception {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A disk may have written some of that by itself. So every other cut leaves of each file and of each folder the first
 /// changes, as many as chance has it, and a torn one at the end. A force that failed leaves nothing of what it was for,
-/// whatever forces come later.
+/// whatever forces come later, unless those bytes are written again.
 ///
 /// The bounds of the model: a folder's changes become durable in their order, and a file's too; a rename is durable
 /// when the folder it leads to is.
@@ -40,6 +40,19 @@ final class PowerCut {
     private record Written(long offset, long length, long sizeBefore, long undoAt) {
         long end() {
             return offset + length;
+        }
+
+        /// What is left of this write if the other one has replaced its beginning.
+        Written after(Written other) {
+            if (other.offset > offset || other.end() <= offset) {
+                return this;
+            }
+            long replaced = Math.min(other.end(), end()) - offset;
+            return new Written(
+                    offset + replaced,
+                    length - replaced,
+                    Math.max(sizeBefore, offset + replaced),
+                    undoAt < 0 ? undoAt : undoAt + replaced);
         }
     }
 
@@ -60,12 +73,16 @@ final class PowerCut {
             begun.put(force, forgotten + changes.size());
         }
 
-        void end(String force) {
+        /// @return the changes that are durable now
+        List<T> end(String force) {
             var until = begun.remove(force);
-            if (until != null && until > forgotten) {
-                changes.subList(0, until - forgotten).clear();
-                forgotten = until;
+            if (until == null || until <= forgotten) {
+                return List.of();
             }
+            List<T> durable = List.copyOf(changes.subList(0, until - forgotten));
+            changes.subList(0, until - forgotten).clear();
+            forgotten = until;
+            return durable;
         }
 
         void fail() {
@@ -128,7 +145,11 @@ final class PowerCut {
                 names(number(words[1])).begin(words[2]);
             }
             case "S" -> {
-                contents(number(words[1])).end(words[2]);
+                Pending<Written> file = contents(number(words[1]));
+                for (Written durable : file.end(words[2])) {
+                    file.doomed.replaceAll(it -> it.after(durable));
+                    file.doomed.removeIf(it -> it.length() == 0);
+                }
                 names(number(words[1])).end(words[2]);
             }
             case "F" -> {
