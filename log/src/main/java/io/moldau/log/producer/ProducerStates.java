@@ -115,15 +115,23 @@ public final class ProducerStates {
         if (entry != null && entry.hasOpenTransaction(batch.producerEpoch())) {
             return null;
         }
-        if (terms.guard() == null) {
+        VerificationGuard guard = terms.guard();
+        if (guard == null) {
             return SequenceCheck.UNVERIFIED;
         }
         var asked = verifications.of(batch.producerId());
-        return asked != null && asked.guard == terms.guard()
-                ? null
-                : new SequenceCheck.Refused(
-                        Errors.INVALID_TXN_STATE,
-                        "Producer " + batch.producerId() + " sent a batch of a transaction that has ended meanwhile");
+        if (asked != null && asked.guard == guard) {
+            return null;
+        }
+        if (guard.ended) {
+            return new SequenceCheck.Refused(
+                    Errors.INVALID_TXN_STATE,
+                    "Producer " + batch.producerId() + " sent a batch of a transaction that has ended meanwhile");
+        }
+        // Lost by a truncation or an eviction. Every client retries this error, and the retry is verified again.
+        return new SequenceCheck.Refused(
+                Errors.NOT_ENOUGH_REPLICAS,
+                "The verification of the transaction of producer " + batch.producerId() + " was interrupted");
     }
 
     /// The transaction coordinator is going to be asked about the first batch of a transaction.

@@ -73,8 +73,8 @@ final class Verifications {
     }
 
     void end(long producerId) {
-        if (!entries.isEmpty()) {
-            entries.remove(producerId);
+        if (!entries.isEmpty() && entries.remove(producerId) instanceof Entry entry) {
+            entry.guard.ended = true;
         }
     }
 

@@ -89,6 +89,34 @@ class ProducerStatesTest {
     }
 
     @Test
+    void aVerificationThatAMarkerEndedIsRejectedForGood() {
+        var terms = verifying();
+        end(0, false, 5);
+
+        assertThat(error(states.check(batch(0, 0, 1, true, nextOffset), true, null, terms)))
+                .isEqualTo(Errors.INVALID_TXN_STATE);
+    }
+
+    @Test
+    void aVerificationThatWasLostIsRetried() {
+        var terms = verifying();
+        var first = batch(0, 0, 1, true, 0);
+        assertThat(states.check(first, true, null, terms)).isEqualTo(SequenceCheck.IN_ORDER);
+
+        // A truncation loads the states again.
+        assertThat(error(new ProducerStates().check(first, true, null, terms))).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
+        for (int other = 0; other < Verifications.MOST; other++) {
+            states.beginVerification(100 + other, (short) 0, 0, TransactionTerms.VERIFIED, 0);
+        }
+        assertThat(error(states.check(first, true, null, terms))).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
+        assertThat(states.check(first, true, null, verifying())).isEqualTo(SequenceCheck.IN_ORDER);
+    }
+
+    private TransactionTerms verifying() {
+        return TransactionTerms.VERIFIED.with(states.beginVerification(9, (short) 0, 0, TransactionTerms.VERIFIED, 0));
+    }
+
+    @Test
     void transactionsHoldBackTheirFirstOffset() {
         send(0, 0, 2, true);
         send(0, 2, 2, true);
