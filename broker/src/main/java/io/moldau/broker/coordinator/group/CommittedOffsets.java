@@ -14,6 +14,7 @@ import io.moldau.common.Uuid;
 import io.moldau.common.memory.Claim;
 import io.moldau.common.time.Durations;
 import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.TopicImage;
 import io.moldau.wire.message.OffsetCommitRequestData;
 import io.moldau.wire.message.OffsetCommitResponseData;
 import io.moldau.wire.message.OffsetCommitResponseData.OffsetCommitResponsePartition;
@@ -558,6 +559,9 @@ final class CommittedOffsets {
                         || (trash.mayBeMisplaced() && trash.home(partition, offset) != null);
                 if (!kept && isOrphan.test(partition, offset)) {
                     orphans.put(partition, offset.topicId());
+                } else if (isLost(partition) && partition.equals(trash.home(partition, offset))) {
+                    // Without its topic's id, which would hide the offsets of the other partitions.
+                    orphans.put(partition, Uuid.ZERO);
                 } else {
                     valid.add(partition);
                 }
@@ -580,6 +584,13 @@ final class CommittedOffsets {
             found.removeAll(postponed);
             out.then(new OrphanRemoval(() -> deletedTopics.removeAll(found), postponed.isEmpty() && !moving));
         }
+    }
+
+    /// A quorum recovery can take back added partitions. Once they are added again, a consumer would skip their records
+    /// up to its old offset.
+    private boolean isLost(TopicPartition partition) {
+        return image.get().topics().topic(partition.topic()) instanceof TopicImage topic
+                && topic.partition(partition.partition()) == null;
     }
 
     /// @return whether to look again

@@ -219,6 +219,24 @@ class CommittedOffsetsTest {
     }
 
     @Test
+    void offsetsOfAPartitionThatARecoveryTookBackAreDeleted() {
+        Uuid id = it.topic("t", 1);
+        for (int partition = 0; partition < 2; partition++) {
+            var request = it.commitRequest("", -1, "t", partition, 7L);
+            request.topics().getFirst().setTopicId(id);
+            it.commit(request);
+        }
+
+        it.holdCommits();
+        it.run(it.shard().removeOrphanedOffsets(_ -> id));
+        assertThat(it.committed("t", 0)).as("while the tombstone is written").isEqualTo(7);
+        it.commitAll();
+
+        assertThat(it.committed("t", 0)).isEqualTo(7);
+        assertThat(it.committed("t", 1)).isEqualTo(-1);
+    }
+
+    @Test
     void offsetsExpireWhenTheGroupHasBeenEmptyForTheirRetention() {
         var ids = it.stableGroup(1);
         it.run(it.shard().onLoaded(it.nowMs()));

@@ -236,7 +236,7 @@ final class Drill implements AutoCloseable {
     }
 
     /// A new client, which remembers nothing of the cluster as it was.
-    private Admin admin() {
+    Admin admin() {
         int timeoutMs = Math.toIntExact(SOON.toMillis());
         return Admin.create(Map.of(
                 "bootstrap.servers", cluster.bootstrap(),

@@ -13,9 +13,15 @@ import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -113,6 +119,79 @@ class QuorumRecoveryIT {
                 load.awaitProgress();
                 load.assertAllKept();
             }
+        }
+    }
+
+    @Test
+    void anAddedPartitionThatIsLostLeavesNoOffsetsOrTransactions() throws Exception {
+        var kept = new TopicPartition(TOPIC, 0);
+        var lost = new TopicPartition(TOPIC, 1);
+        var transactional = Map.<String, Object>of("transactional.id", "writer");
+        ClusterPlan plan = Drill.unreplicated(folder)
+                .with("offsets.topic.replication.factor", "1")
+                .with("transaction.state.log.replication.factor", "1")
+                .with("transaction.state.log.min.isr", "1");
+        try (Drill drill = Drill.start(plan.controllers(9).brokers(1))) {
+            drill.write(TOPIC, 1);
+            commit(drill, kept);
+            try (var first = TextClients.producer(drill.cluster().bootstrap(), transactional)) {
+                first.initTransactions();
+            }
+            drill.kill(9);
+            Volumes.copy(data(drill, 9), folder.resolve("older"));
+            drill.launch(9);
+            addPartition(drill);
+            var open = TextClients.producer(drill.cluster().bootstrap(), transactional);
+            try {
+                open.initTransactions();
+                open.beginTransaction();
+                open.send(new ProducerRecord<>(TOPIC, 1, "k", "lost")).get();
+                commit(drill, lost);
+                drill.wipe(9);
+                drill.kill(1);
+            } finally {
+                open.close(Duration.ZERO);
+            }
+            Volumes.copy(folder.resolve("older"), data(drill, 9));
+
+            Ran.moldau("quorum", "recover", "--data", data(drill, 9).toString(), "--without-copies", "--confirm")
+                    .succeeded();
+            useBootstrapServers(drill, 1, 9);
+            drill.launch(9, 1);
+            drill.awaitReady(9, 1);
+
+            try (var admin = drill.admin();
+                    var next = TextClients.producer(drill.cluster().bootstrap(), transactional)) {
+                drill.await(
+                        "only the offset of " + kept,
+                        () -> admin.listConsumerGroupOffsets("readers")
+                                .partitionsToOffsetAndMetadata()
+                                .get()
+                                .equals(Map.of(kept, new OffsetAndMetadata(1))));
+                next.initTransactions();
+                addPartition(drill);
+                next.beginTransaction();
+                var sent = next.send(new ProducerRecord<>(TOPIC, 1, "k", "new"));
+                next.commitTransaction();
+                assertThat(sent.get().offset()).isZero();
+            }
+            drill.assertKept(TOPIC);
+        }
+    }
+
+    private static void addPartition(Drill drill) throws Exception {
+        try (var admin = drill.admin()) {
+            admin.createPartitions(Map.of(TOPIC, NewPartitions.increaseTo(2)))
+                    .all()
+                    .get();
+        }
+    }
+
+    private static void commit(Drill drill, TopicPartition partition) throws Exception {
+        try (var admin = drill.admin()) {
+            admin.alterConsumerGroupOffsets("readers", Map.of(partition, new OffsetAndMetadata(1)))
+                    .all()
+                    .get();
         }
     }
 
