@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// An fsync fails, the node is restarted and serves again, and only then the power fails. After a failed fsync Linux
 /// keeps the pages in its cache and marks them clean, so the next process reads bytes that the disk does not have.
 @RunsIn({Part.CI, Part.CRASH})
+@SuppressWarnings("NullAway.Init") // Each test starts the node.
 class FailedFsyncIT {
 
     private static final Duration SOON = Duration.ofSeconds(60);
