@@ -344,6 +344,7 @@ final class LogContent {
                         environment.time().milliseconds())
                 .within(environment.producerMemory())
                 .withRecoveryPoint(state.view().recoveryPoint())
+                .rewritingFrom(home.place().journal().wasFlushed(home.topicId()) ? highWatermark : Long.MAX_VALUE)
                 .findingBatchesWith(SegmentCheck::find)
                 .keepingTailsWith(tail -> home.place()
                         .journal()

@@ -1,6 +1,7 @@
 package io.moldau.log;
 
 import io.moldau.common.TopicIdPartition;
+import io.moldau.common.Uuid;
 import io.moldau.log.recovery.DiscardedTail;
 import io.moldau.log.space.DirectorySpace;
 import io.moldau.log.storage.DiskException;
@@ -19,6 +20,11 @@ public interface LogJournal {
 
     /// A recovery is about to remove the end of the partition's log. May move the files of the later segments away.
     default void beforeDiscarding(TopicIdPartition partition, DiscardedTail tail, long nowMs) throws IOException {}
+
+    /// Whether the previous process may have fsynced the topic's records before it acknowledged them.
+    default boolean wasFlushed(Uuid topicId) {
+        return false;
+    }
 
     /// The log begins at `offset` from now on; durable on return.
     void logStartAdvanced(PartitionLog log, long offset) throws IOException;

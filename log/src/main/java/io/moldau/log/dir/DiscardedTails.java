@@ -67,6 +67,10 @@ final class DiscardedTails {
         strayAdded = onStray;
     }
 
+    boolean wasFlushed(Uuid topicId) {
+        return flushed.test(topicId);
+    }
+
     private interface Content {
         void writeTo(Path folder) throws IOException;
     }

@@ -10,6 +10,7 @@ import io.moldau.log.LogEnvironment;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.storage.DescriptorReserve;
+import io.moldau.log.storage.FailedFsyncs;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -83,6 +84,8 @@ public final class LogDirMoves {
                         kept);
                 storage.rename(path, kept);
             } else if (log.logDir().equals(directory.path())
+                    // The copy would be compared with pages that the disk may lack.
+                    || FailedFsyncs.isMarked(storage, directory.path())
                     || isOfAnotherTopic(path, log)
                     || isNameTaken(log, directory)
                     || copies.putIfAbsent(partition, new FutureLog(log, storage, directory.path(), directory, path))

@@ -3,6 +3,7 @@ package io.moldau.log.dir;
 import io.moldau.common.ApiException;
 import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
+import io.moldau.common.Uuid;
 import io.moldau.log.LogJournal;
 import io.moldau.log.LogSummary;
 import io.moldau.log.PartitionLog;
@@ -13,6 +14,7 @@ import io.moldau.log.recovery.PartitionMetadataFile;
 import io.moldau.log.space.DirectorySpace;
 import io.moldau.log.storage.DiskCheck;
 import io.moldau.log.storage.DiskException;
+import io.moldau.log.storage.FailedFsyncs;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.OutOfDescriptorsException;
 import io.moldau.log.storage.StorageException;
@@ -46,6 +48,7 @@ final class LogDirectory implements LogJournal {
     }
 
     private final LogStorage storage;
+    private final FailedFsyncs failedFsyncs;
     private final Path path;
     private final FailureListener listener;
     private volatile LogDirState state;
@@ -84,6 +87,7 @@ final class LogDirectory implements LogJournal {
         this.badSectors = new BadSectors(storage, path);
         this.discarded = new DiscardedTails(storage, space, this.leftToDelete::add);
         this.storage = storage;
+        this.failedFsyncs = new FailedFsyncs(storage, path);
         this.path = path;
         this.listener = listener;
         this.state = state;
@@ -303,6 +307,11 @@ final class LogDirectory implements LogJournal {
         discarded.keep(partition, tail, nowMs);
     }
 
+    @Override
+    public boolean wasFlushed(Uuid topicId) {
+        return discarded.wasFlushed(topicId);
+    }
+
     DiscardedTails discarded() {
         return discarded;
     }
@@ -477,6 +486,8 @@ final class LogDirectory implements LogJournal {
     }
 
     StorageException fail(String what, IOException cause) {
+        // First, since the node may exit as soon as the directory is offline.
+        failedFsyncs.markIfFsync(cause);
         var offline = new LogDirState.Offline(path, cause);
         if (closing && journal != null && journal.isClosed()) {
             // Every log is on disk, and a failure would cost the replicas their eligibility.
@@ -725,6 +736,7 @@ final class LogDirectory implements LogJournal {
         if (allSound) {
             LastStop.writeMarker(storage, path, brokerEpoch);
             open.close(storage.lastModifiedMs(path.resolve(CleanShutdownMarker.FILE_NAME)));
+            failedFsyncs.clear();
         } else {
             open.settle();
         }

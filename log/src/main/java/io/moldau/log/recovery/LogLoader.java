@@ -9,7 +9,6 @@ import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.storage.CorruptLogException;
 import io.moldau.log.storage.DiskException;
-import io.moldau.log.storage.FailedFsyncs;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
@@ -60,6 +59,7 @@ public final class LogLoader {
     private DiscardedTail.Keeper keeper = _ -> {};
     private ProducerMemory producerMemory = ProducerMemory.unlimited();
     private long recoveryPoint = Long.MAX_VALUE;
+    private long rewriteFrom = Long.MAX_VALUE;
 
     public LogLoader(
             LogStorage storage,
@@ -104,6 +104,12 @@ public final class LogLoader {
         return this;
     }
 
+    /// For a flushed topic, its high watermark; see [LostWriteBacks#afterLoad].
+    public LogLoader rewritingFrom(long offset) {
+        rewriteFrom = offset;
+        return this;
+    }
+
     /// About how much [#load] is going to read of a log that is not clean, by the sizes of its
     /// files.
     ///
@@ -143,7 +149,10 @@ public final class LogLoader {
     }
 
     private LoadedLog loadFiles() throws IOException {
+        var lostWriteBacks = new LostWriteBacks(storage, directory, known, recoveryPoint);
+        lostWriteBacks.beforeLoad();
         var loaded = settle();
+        lostWriteBacks.afterLoad(loaded, rewriteFrom);
         if (namesChanged) {
             // Else a later power cut could bring back segments that are not a part of the log any more.
             storage.syncDirectory(directory);
@@ -318,10 +327,6 @@ public final class LogLoader {
         var names = storage.list(directory);
         for (var name : names) {
             if (name.equals(REBUILD_MARKER) || name.equals(SkippedRangeFile.NAME)) {
-                continue;
-            }
-            if (FailedFsyncs.isMarker(name)) {
-                FailedFsyncs.repair(storage, directory.resolve(name));
                 continue;
             }
             if (name.endsWith(SegmentFiles.DELETED) || name.endsWith(SegmentFiles.CLEANED) || name.endsWith(".tmp")) {

@@ -15,13 +15,15 @@ public final class DiskException extends IOException {
     private final transient Path file;
     private final boolean outOfSpace;
     private final boolean readError;
+    private final boolean failedFsync;
 
     /// @param doing what was being done, like `write`
     public DiskException(Path file, String doing, IOException cause) {
         super("'" + file + "': " + doing + " failed: " + reason(cause), cause);
         this.file = file;
+        this.failedFsync = doing.endsWith("sync");
         // After a failed force nobody knows what is on the disk, whatever the reason.
-        this.outOfSpace = !doing.endsWith("sync") && FullDisk.says(cause);
+        this.outOfSpace = !failedFsync && FullDisk.says(cause);
         // A FileSystemException comes from opening the file, for example without permission.
         this.readError = doing.equals("read")
                 && !(cause instanceof ClosedChannelException || cause instanceof FileSystemException);
@@ -51,6 +53,16 @@ public final class DiskException extends IOException {
         if (!readError) {
             throw this;
         }
+    }
+
+    /// Whether a failure, or one of its causes, is of an fsync.
+    public static boolean isFailedFsync(Throwable failure) {
+        for (Throwable at = failure; at != null; at = at.getCause()) {
+            if (at instanceof DiskException disk && disk.failedFsync) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /// Whether a failure, or what it stems from, is a full volume.

@@ -155,16 +155,9 @@ final class ReopenableFile implements LogFile {
                 everSynced = true;
             } catch (IOException e) {
                 syncFailure = e;
-                if (!closed && !unlinked) {
-                    FailedFsyncs.mark(currentPath(), opener);
-                }
                 throw e;
             }
         }
-    }
-
-    private synchronized Path currentPath() {
-        return path;
     }
 
     private void checkSynced() throws IOException {

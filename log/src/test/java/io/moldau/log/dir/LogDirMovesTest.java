@@ -359,6 +359,24 @@ class LogDirMovesTest {
     }
 
     @Test
+    void aCopyWhoseFsyncHasFailedIsNotResumed() throws Exception {
+        var machine = new Machine(1);
+        machine.append("one");
+        var move = machine.begin(SECOND);
+        IntStream.range(0, 10).forEach(_ -> step(move));
+        machine.storage.failWriteBack(move.directory().resolve("00000000000000000000.log"));
+        assertThatThrownBy(() -> machine.finish(move)).isInstanceOf(StorageException.class);
+        machine.storage.killProcess();
+        machine.dirs = machine.open(FIRST, SECOND);
+
+        machine.finish(machine.begin(SECOND));
+
+        machine.storage.cutPower(SimulatedStorage.Unforced.LOST);
+        machine.dirs = machine.open(FIRST, SECOND);
+        assertThat(values(machine.log())).containsExactly("one");
+    }
+
+    @Test
     void aPartitionThatIsDeletedTakesItsCopyWithIt() throws Exception {
         var machine = new Machine(1);
         machine.append("one");

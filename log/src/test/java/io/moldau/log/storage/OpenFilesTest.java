@@ -134,7 +134,6 @@ class OpenFilesTest {
         assertThat(content(file)).isEqualTo("abc");
         assertThatThrownBy(file::force).hasMessageContaining("Input/output error");
         assertThatThrownBy(() -> file.write(bytes("d"), 3)).hasMessageContaining("Input/output error");
-        assertThat(directory.resolve("failing.fsync-failed.tmp")).isEmptyFile();
     }
 
     @Test

@@ -14,6 +14,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -78,6 +79,9 @@ public final class SimulatedStorage implements LogStorage {
         long modifiedMs;
         long badByte = -1;
         int failingReads;
+        // Bytes in the page cache that no fsync writes, and whether the next one reports that.
+        final BitSet unwritten = new BitSet();
+        boolean reportsError;
 
         void apply(Change change) {
             var data = change.data();
@@ -93,12 +97,15 @@ public final class SimulatedStorage implements LogStorage {
                 Arrays.fill(bytes, size, change.position(), (byte) 0);
             }
             System.arraycopy(data, 0, bytes, change.position(), data.length);
+            unwritten.clear(change.position(), end);
             size = Math.max(size, end);
         }
 
         void become(byte[] content) {
             bytes = content.clone();
             size = content.length;
+            unwritten.clear();
+            reportsError = false;
         }
     }
 
@@ -195,6 +202,21 @@ public final class SimulatedStorage implements LogStorage {
     public synchronized void failForces(int count) {
         forcesUntilFailure = count == 0 ? -1 : count;
         failedForces = 0;
+    }
+
+    /// As Linux when the disk fails: what was appended to the file since its last fsync stays readable, but reaches the
+    /// disk only if it is written again. The next fsync of the file reports that, once.
+    public synchronized void failWriteBack(Path path) throws IOException {
+        var file = file(path);
+        file.unwritten.set(Math.min(file.durable.length, file.size), file.size);
+        file.pending.clear();
+        file.reportsError = true;
+    }
+
+    /// The pages of a [failed write-back][#failWriteBack] leave the cache.
+    public synchronized void evict(Path path) throws IOException {
+        var file = file(path);
+        file.unwritten.stream().forEach(at -> file.bytes[at] = 0);
     }
 
     /// How many forces have failed since [#failForces] was called.
@@ -608,7 +630,12 @@ public final class SimulatedStorage implements LogStorage {
             synchronized (SimulatedStorage.this) {
                 checkAlive();
                 countForce(path);
+                if (node.reportsError) {
+                    node.reportsError = false;
+                    throw new DiskException(path, "fdatasync", new IOException("Input/output error"));
+                }
                 node.durable = Arrays.copyOf(node.bytes, node.size);
+                node.unwritten.stream().filter(at -> at < node.size).forEach(at -> node.durable[at] = 0);
                 node.pending.clear();
             }
         }

@@ -56,7 +56,8 @@ public enum FileFormat {
     RATIS("raft-meta(\\.conf)?|in_use\\.lock|snapshot\\.\\d+_\\d+\\.md5", 0, 0),
     /// Files whose content is never read.
     MARKER(
-            "\\.lock|\\.moldau-(reserve(-last)?|probe)|(recovering|founder|superseded)\\.mark|(found|resume|stop)\\.order",
+            "\\.lock|\\.moldau-(reserve(-last)?|probe)|(recovering|founder|superseded)\\.mark|(found|resume|stop)\\.order"
+                    + "|moldau-fsync-failed",
             0,
             0);
 

@@ -1,0 +1,184 @@
+package io.moldau.log.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.moldau.common.TopicIdPartition;
+import io.moldau.common.TopicPartition;
+import io.moldau.log.LogFixture;
+import io.moldau.log.PartitionLog;
+import io.moldau.log.append.AppendOrigin;
+import io.moldau.log.segment.SegmentFiles;
+import io.moldau.log.storage.DiskException;
+import io.moldau.log.storage.FailedFsyncs;
+import io.moldau.log.storage.LogStorage;
+import io.moldau.log.storage.SimulatedStorage;
+import io.moldau.log.storage.SimulatedStorage.Unforced;
+import io.moldau.log.storage.StorageException;
+import io.moldau.testing.MockTime;
+import io.moldau.testing.StagesFaults;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The kernel fails to write the second batch of each log. `FailedFsyncIT` shows the same on real processes.
+@StagesFaults
+class LostWriteBacksTest {
+
+    private static final Path DIRECTORY = Path.of("/data");
+    private static final int BATCH_RECORDS = 20_000;
+
+    private final MockTime time = new MockTime();
+    private final SimulatedStorage storage = new SimulatedStorage(time, new Random(1));
+    private final LogFixture fixture = new LogFixture(storage, DIRECTORY, time);
+
+    @BeforeEach
+    void failTheWriteBack() throws IOException {
+        for (PartitionLog log : logs()) {
+            append(log);
+            log.flush();
+            log.setHighWatermark(BATCH_RECORDS);
+            append(log);
+            storage.failWriteBack(segment(log));
+        }
+        fixture.dirs().checkpoint();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void oneFailedFsyncHasAllLogsWrittenAgain(int kills) {
+        logs().forEach(log -> log.setHighWatermark(log.logEndOffset()));
+        fixture.dirs().checkpoint();
+        failAnFsync();
+        for (int i = 0; i < kills; i++) {
+            restart();
+        }
+
+        appendAndLosePower();
+
+        assertThatEachLogHas(3);
+    }
+
+    @Test
+    void aFlushedTopicSurvivesAKillInsideTheFailingFsync() throws IOException {
+        listAsFlushed();
+        for (PartitionLog log : logs()) {
+            try (var file = storage.open(segment(log), LogStorage.Access.READ_WRITE)) {
+                assertThatThrownBy(file::force).isInstanceOf(DiskException.class);
+            }
+        }
+        restart();
+
+        appendAndLosePower();
+
+        assertThatEachLogHas(3);
+    }
+
+    @Test
+    void pagesThatHaveLeftTheCacheAreLostAsByAPowerLoss() throws IOException {
+        for (PartitionLog log : logs()) {
+            storage.evict(segment(log));
+        }
+        failAnFsync();
+        restart();
+        assertThatEachLogHas(1);
+
+        appendAndLosePower();
+
+        assertThatEachLogHas(2);
+    }
+
+    @Test
+    void aBadSectorIsSkipped() throws IOException {
+        listAsFlushed();
+        PartitionLog log = logs().getFirst();
+        long badByte = storage.size(segment(log)) - 100_000;
+        append(log);
+        fixture.dirs().checkpoint();
+        // The chunk and then the page.
+        storage.failReadsAt(segment(log), badByte, 2);
+
+        restart();
+
+        assertThat(LogFixture.records(logs().getFirst()).size()).isEqualTo(3 * BATCH_RECORDS);
+    }
+
+    @Test
+    void theMarkerStaysUntilACleanStop() throws IOException {
+        failAnFsync();
+        restart();
+        assertThat(FailedFsyncs.isMarked(storage, DIRECTORY)).isTrue();
+
+        fixture.dirs().close();
+
+        assertThat(FailedFsyncs.isMarked(storage, DIRECTORY)).isFalse();
+        storage.cutPower(Unforced.LOST);
+        fixture.reopen();
+        assertThatEachLogHas(2);
+    }
+
+    @Test
+    void eachFailureCountsAsANewMount() throws IOException {
+        String first = FailedFsyncs.mountId(storage, DIRECTORY);
+        failAnFsync();
+        String second = FailedFsyncs.mountId(storage, DIRECTORY);
+        restart();
+        time.advanceMillis(1);
+        append(logs().getFirst());
+        storage.failWriteBack(segment(logs().getFirst()));
+        failAnFsync();
+
+        assertThat(List.of(first, second, FailedFsyncs.mountId(storage, DIRECTORY)))
+                .doesNotHaveDuplicates();
+    }
+
+    private List<PartitionLog> logs() {
+        return IntStream.range(0, 3)
+                .mapToObj(it -> fixture.log(
+                        new TopicIdPartition(LogFixture.PARTITION.topicId(), new TopicPartition("topic", it))))
+                .toList();
+    }
+
+    private static Path segment(PartitionLog log) {
+        return SegmentFiles.path(log.directory(), 0, SegmentFiles.LOG);
+    }
+
+    private void append(PartitionLog log) {
+        log.appendAsLeader(fixture.batch(BATCH_RECORDS), LogFixture.EPOCH, AppendOrigin.CLIENT, time.milliseconds());
+    }
+
+    private void listAsFlushed() throws IOException {
+        fixture.dirs().runMarks().registered(1);
+        fixture.dirs().runMarks().flushedTopics().update(List.of(LogFixture.PARTITION.topicId()), _ -> true);
+    }
+
+    private void failAnFsync() {
+        assertThatThrownBy(logs().getFirst()::flushRecords).isInstanceOf(StorageException.class);
+    }
+
+    private void restart() {
+        storage.killProcess();
+        fixture.reopen();
+    }
+
+    private void appendAndLosePower() {
+        for (PartitionLog log : logs()) {
+            append(log);
+            log.flushRecords();
+        }
+        storage.cutPower(Unforced.LOST);
+        fixture.reopen();
+    }
+
+    private void assertThatEachLogHas(int batches) {
+        for (PartitionLog log : logs()) {
+            assertThat(LogFixture.records(log).size()).isEqualTo(batches * BATCH_RECORDS);
+        }
+    }
+}
