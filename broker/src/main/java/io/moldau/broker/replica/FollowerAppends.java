@@ -96,6 +96,11 @@ final class FollowerAppends {
         saveCommittingEpoch();
     }
 
+    /// Inside the mailbox: whether the ISR had this replica when it last followed.
+    boolean wasInSync() {
+        return inSync;
+    }
+
     /// Inside the mailbox: this node begins to lead.
     void beginLeading() {
         fetchedFrom = -1;

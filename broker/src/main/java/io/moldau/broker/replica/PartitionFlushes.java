@@ -93,6 +93,7 @@ final class PartitionFlushes {
     /// first change of the ISR can then end the reassignment, which deletes a replica with an fsynced copy.
     boolean mustFlushBeforeLeading(PartitionRegistration elected) {
         return elected.addingReplicas().contains(partition.services.localId())
+                && !partition.followerAppends.wasInSync()
                 && !(partition.role() instanceof Role.Leader)
                 && refusedEpoch != elected.leaderEpoch()
                 && log.flushedUpTo() < log.view().logEndOffset();

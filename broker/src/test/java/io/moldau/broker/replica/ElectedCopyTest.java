@@ -34,25 +34,32 @@ class ElectedCopyTest {
 
     @Test
     void anAddedReplicaFsyncsItsCopyBeforeItLeads() {
-        electWithTwoRecords(List.of(1), List.of(2));
+        electWithTwoRecords(List.of(2), List.of(1), List.of(2));
 
         assertThat(local.log().flushedUpTo()).isEqualTo(2);
     }
 
     @Test
     void anotherReplicaLeadsWithoutAnFsync() {
-        electWithTwoRecords(List.of(), List.of());
+        electWithTwoRecords(List.of(2), List.of(), List.of());
 
         assertThat(local.log().flushedUpTo()).isZero();
     }
 
-    private void electWithTwoRecords(List<Integer> adding, List<Integer> removing) {
-        publish(0, 2, adding, removing);
+    @Test
+    void anAddedReplicaThatHasJoinedTheIsrLeadsWithoutAnFsync() {
+        electWithTwoRecords(List.of(2, 1), List.of(1), List.of());
+
+        assertThat(local.log().flushedUpTo()).isZero();
+    }
+
+    private void electWithTwoRecords(List<Integer> isrBefore, List<Integer> adding, List<Integer> removing) {
+        publish(0, isrBefore, adding, removing);
         local.append(0);
         local.append(0);
         assertThat(local.log().flushedUpTo()).isZero();
 
-        publish(1, 1, adding, removing);
+        publish(1, List.of(1), adding, removing);
 
         Await.until(
                 "broker 1 leads",
@@ -60,16 +67,16 @@ class ElectedCopyTest {
                         && it.isLeader());
     }
 
-    private void publish(int epoch, int leader, List<Integer> adding, List<Integer> removing) {
+    private void publish(int epoch, List<Integer> isr, List<Integer> adding, List<Integer> removing) {
         local.publish(new PartitionRegistration(
                 List.of(1, 2),
                 List.of(Uuid.ZERO, Uuid.ZERO),
-                List.of(leader),
+                isr,
                 removing,
                 adding,
                 List.of(),
                 List.of(),
-                leader,
+                isr.getFirst(),
                 LeaderRecoveryState.RECOVERED,
                 epoch,
                 epoch));
