@@ -10,6 +10,8 @@ import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.storage.CorruptLogException;
 import io.moldau.log.storage.DiskException;
+import io.moldau.log.storage.FailedFsyncs;
+import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.OutOfDescriptorsException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -321,14 +323,19 @@ final class LogContent {
                     throw e;
                 }
                 if (again) {
-                    throw new CorruptLogException(
-                            e.getMessage() + ". The broker retries. If the error persists: "
-                                    + CorruptLogException.REMEDY,
-                            e);
+                    throw new CorruptLogException(e.getMessage() + ". " + remedyForReadError(), e);
                 }
                 LOG.warn("A log is loaded again after a read error: {}", e.getMessage());
             }
         }
+    }
+
+    /// On ext4, a page whose write-back failed can be unreadable until the next mount.
+    private String remedyForReadError() throws IOException {
+        return (FailedFsyncs.isMarked(environment.storage(), LogStorage.parent(home.directory()))
+                        ? "An fsync has failed on this volume: stop the broker, unmount and mount the volume, and start it."
+                        : "The broker retries.")
+                + " If the error persists: " + CorruptLogException.REMEDY;
     }
 
     private LoadedLog loadFiles() throws IOException {

@@ -110,6 +110,17 @@ class LostWriteBacksTest {
     }
 
     @Test
+    void anUnreadableLogAsksForANewMount() throws IOException {
+        Path segment = segment(logs().getFirst());
+        storage.failReadsAt(segment, storage.size(segment) - 1);
+        failAnFsync();
+
+        restart();
+
+        assertThat(logs().getFirst().refusal()).contains("An fsync has failed on this volume", "unmount and mount");
+    }
+
+    @Test
     void theMarkerStaysUntilACleanStop() throws IOException {
         failAnFsync();
         restart();
