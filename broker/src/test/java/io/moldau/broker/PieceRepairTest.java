@@ -132,6 +132,20 @@ class PieceRepairTest {
         }
     }
 
+    @Test
+    void aConsumerReadsFromTheTierWhatIsCorruptInTheOnlyLocalCopy() throws Exception {
+        try (TestCluster cluster = twoBrokers()) {
+            produce(cluster, List.of(2), VALUES);
+            Await.until("two pieces are uploaded", WAIT, () -> offset(cluster, OffsetSpec.latestTiered()) == 5);
+            corruptSegment(3);
+            // A process does not verify the batches that it has just written.
+            cluster.stop(2);
+            cluster.start();
+
+            assertAllRecordsAreRead(cluster);
+        }
+    }
+
     /// The transaction index of such a segment may lack its aborts.
     @Test
     void aReleasedSegmentRepairsOnlyAPieceThatHasItsIndex() throws Exception {

@@ -80,6 +80,12 @@ final class PartitionReads {
         }
         try {
             PartitionRead parted = checkPosition(offset, lastFetchedEpoch, log.view());
+            if (parted == null
+                    && isolation != FetchIsolation.LOG_END
+                    && partition.settings().tier().enabled()
+                    && partition.tier().replacesCorrupt(offset)) {
+                parted = partition.tier().read(offset, maxBytes, atLeastOne, isolation, mode);
+            }
             return parted != null ? parted : readHere(offset, maxBytes, atLeastOne, isolation, mode);
         } catch (StorageException e) {
             partition.services.onStorageFailure().accept(e);

@@ -7,6 +7,7 @@ import io.moldau.common.OffsetAndEpoch;
 import io.moldau.log.AbortedTransaction;
 import io.moldau.log.LogView;
 import io.moldau.log.TimestampAndOffset;
+import io.moldau.log.scrub.Damage;
 import io.moldau.log.storage.StorageException;
 import io.moldau.metadata.image.TierPointer;
 import io.moldau.metadata.partition.EpochGenerations;
@@ -72,7 +73,7 @@ public record PartitionTier(Partition partition) {
         partition.changed(0);
     }
 
-    /// A read below the local log start offset. It is empty while the records are downloaded.
+    /// A read of records that the local log lacks. It is empty while the records are downloaded.
     ///
     /// @return null if the tier has only a gap from that offset on
     PartitionRead.@Nullable Data read(
@@ -127,6 +128,14 @@ public record PartitionTier(Partition partition) {
     /// Whether the record is corrupt here, and no replica could repair it.
     private boolean isLostLocally(long offset) {
         return partition.log().damages().stream().anyMatch(it -> it.hopeless() && it.holds(offset));
+    }
+
+    /// Whether the record is corrupt here, and the tier has it.
+    boolean replacesCorrupt(long offset) {
+        List<Damage> damages = partition.log().damages();
+        return !damages.isEmpty()
+                && offset < pointer().endOffset()
+                && damages.stream().anyMatch(it -> it.holds(offset));
     }
 
     /// Whether the local log lacks the tier's last record, or has another one there, as after an unclean election.
