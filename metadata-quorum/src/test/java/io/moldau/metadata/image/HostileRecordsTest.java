@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.moldau.common.InvariantViolation;
+import io.moldau.common.disk.NewerFormatException;
 import io.moldau.metadata.controller.TestImages;
 import io.moldau.metadata.image.snapshot.CorruptSnapshotException;
 import io.moldau.metadata.image.snapshot.ImageReader;
@@ -96,6 +97,9 @@ class HostileRecordsTest {
                         .isNotNull();
             } catch (CorruptSnapshotException e) {
                 // As declared.
+            } catch (NewerFormatException e) {
+                // The change has raised the level in the header, and its checksum was computed again.
+                assertThat(e).hasMessageContaining("moldau.version");
             } catch (RuntimeException | Error e) {
                 throw new AssertionError(HexFormat.of().formatHex(snapshot), e);
             }
