@@ -3,7 +3,6 @@ package io.moldau.log.dir;
 import static io.moldau.common.WriteCounts.FAILURE_STEP;
 
 import io.moldau.log.dir.RunMarks.Previous;
-import io.moldau.log.storage.FailedFsyncs;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,8 +13,7 @@ import org.slf4j.LoggerFactory;
 /// What one log directory recorded about the last registered process, when it was opened.
 ///
 /// @param cleanEpoch the broker epoch of that process if it stopped the directory cleanly, else -1
-/// @param remounted whether its volume was mounted again, or an fsync failed, without a clean stop or a reboot;
-///     `previous` ignores that
+/// @param remounted whether its volume was mounted again without a clean stop or a reboot; `previous` ignores that
 /// @param hasWitness false if the witness is missing or a copy; unlike [Previous#sameFiles], valid after a reboot
 /// @param fsyncInterval a power loss lowers the write count at most to a multiple of this
 public record DirectoryRun(
@@ -38,17 +36,12 @@ public record DirectoryRun(
             RunVolume volume = stored.brokerEpoch() >= markEpoch ? stored : RunVolume.UNKNOWN;
             Path witness = path.resolve(RunMarks.WITNESS);
             boolean hasWitness = storage.existsOrThrow(witness) && volume.mayBeWitness(storage.fileId(witness));
-            boolean otherMount = !volume.mayBeMount(FailedFsyncs.mountId(storage, path));
+            boolean otherMount = !volume.mayBeMount(storage.mountId(path));
             Previous previous =
                     previous(storage, mark, mark != null && hasWitness && stampsMatch(storage, path, mark, otherMount));
             boolean remounted = cleanEpoch < 0 && previous.sameBoot() && otherMount;
             if (remounted) {
-                LOG.warn(
-                        "A volume {}, and may have lost writes path={}",
-                        FailedFsyncs.isMarked(storage, path)
-                                ? "has had a failed fsync"
-                                : "was mounted again without a clean stop",
-                        path);
+                LOG.warn("A volume was mounted again without a clean stop, and may have lost writes path={}", path);
             }
             long interval = volume.brokerEpoch() == markEpoch ? RunMarkWriter.FSYNC_INTERVAL : FAILURE_STEP;
             return new DirectoryRun(path, cleanEpoch, previous, remounted, hasWitness, interval);

@@ -21,7 +21,6 @@ import io.moldau.log.LogSummary;
 import io.moldau.log.LogView;
 import io.moldau.log.recovery.CleanShutdownMarker;
 import io.moldau.log.storage.DiskException;
-import io.moldau.log.storage.FailedFsyncs;
 import io.moldau.log.storage.LogFile;
 import io.moldau.log.storage.LogStorage;
 import java.io.ByteArrayOutputStream;
@@ -160,7 +159,7 @@ final class LogDirJournal {
     }
 
     private static JournalReplay newReplay(LogStorage storage, Path logDir) throws IOException {
-        return new JournalReplay(storage.bootId(), FailedFsyncs.mountId(storage, logDir), directoryId(storage, logDir));
+        return new JournalReplay(storage.bootId(), storage.mountId(logDir), directoryId(storage, logDir));
     }
 
     /// Reads only the headers of the checkpoint and the journals.

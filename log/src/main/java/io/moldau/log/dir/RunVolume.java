@@ -1,7 +1,6 @@
 package io.moldau.log.dir;
 
 import io.moldau.common.disk.FileFormat;
-import io.moldau.log.storage.FailedFsyncs;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +22,7 @@ record RunVolume(long brokerEpoch, String mountId, String witnessId) {
             Pattern.compile("version=1 brokerEpoch=(\\d{1,18}) mount=(\\S*) witness=(\\S*) *\n");
 
     static RunVolume current(LogStorage storage, Path directory, long brokerEpoch) throws IOException {
-        String mount = FailedFsyncs.mountId(storage, directory);
+        String mount = storage.mountId(directory);
         // Some of the file systems that have no mount id draw new inode numbers at each mount.
         return new RunVolume(
                 brokerEpoch, mount, mount.isEmpty() ? "" : storage.fileId(directory.resolve(RunMarks.WITNESS)));

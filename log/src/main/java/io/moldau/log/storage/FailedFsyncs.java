@@ -6,8 +6,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Carries a failed fsync over to the next process. Linux marks the pages that it could not write as clean, so that
-/// process would read them, fsync without an error, and append after bytes that the disk lacks. Or the pages have left
-/// the cache, as after a power loss.
+/// process would read them, fsync without an error, and append after bytes that the disk lacks.
 ///
 /// An empty marker in the log directory stands for all its files, since the disk has probably failed for others too.
 /// It stays until a clean stop. It need not be durable: it matters only as long as the page cache lasts.
@@ -58,15 +57,5 @@ public final class FailedFsyncs {
         if (isMarked(storage, logDir)) {
             storage.delete(logDir.resolve(FILE_NAME));
         }
-    }
-
-    /// As [LogStorage#mountId], but it also changes after a failed fsync, which can lose the same writes as an unmount.
-    public static String mountId(LogStorage storage, Path logDir) throws IOException {
-        String mount = storage.mountId(logDir);
-        return mount.isEmpty() || !isMarked(storage, logDir)
-                ? mount
-                : mount + "+"
-                        + Integer.toHexString(
-                                storage.stamp(logDir.resolve(FILE_NAME)).hashCode());
     }
 }

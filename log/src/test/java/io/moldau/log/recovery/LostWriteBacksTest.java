@@ -40,6 +40,7 @@ class LostWriteBacksTest {
 
     @BeforeEach
     void failTheWriteBack() throws IOException {
+        fixture.dirs().runMarks().registered(1);
         for (PartitionLog log : logs()) {
             append(log);
             log.flush();
@@ -80,15 +81,32 @@ class LostWriteBacksTest {
         assertThatEachLogHas(3);
     }
 
+    /// A recovery as after a power loss would truncate there.
     @Test
-    void pagesThatHaveLeftTheCacheAreLostAsByAPowerLoss() throws IOException {
+    void aCorruptBatchDoesNotCostTheRecordsAfterIt() throws IOException {
+        PartitionLog log = logs().getFirst();
+        storage.flipTwoBits(segment(log), storage.size(segment(log)) - 100_000);
+        append(log);
+        fixture.dirs().checkpoint();
+        failAnFsync();
+
+        restart();
+
+        logs().getFirst().open();
+        assertThat(logs().getFirst().logEndOffset()).isEqualTo(3 * BATCH_RECORDS);
+    }
+
+    @Test
+    void aLogWhoseEndHasLeftTheCacheIsRefusedUntilTheOperatorAcceptsTheLoss() throws IOException {
         for (PartitionLog log : logs()) {
             storage.evict(segment(log));
         }
         failAnFsync();
         restart();
-        assertThatEachLogHas(1);
+        assertThatThrownBy(logs().getFirst()::open).hasMessageContaining("delete moldau-run-witness*");
 
+        storage.delete(DIRECTORY.resolve("moldau-run-witness.failed"));
+        restart();
         appendAndLosePower();
 
         assertThatEachLogHas(2);
@@ -112,12 +130,13 @@ class LostWriteBacksTest {
     @Test
     void anUnreadableLogAsksForANewMount() throws IOException {
         Path segment = segment(logs().getFirst());
-        storage.failReadsAt(segment, storage.size(segment) - 1);
+        storage.failReadsAt(segment, storage.size(segment) / 2 + 10);
         failAnFsync();
 
         restart();
 
-        assertThat(logs().getFirst().refusal()).contains("An fsync has failed on this volume", "unmount and mount");
+        assertThatThrownBy(logs().getFirst()::open)
+                .hasMessageContainingAll("An fsync has failed on this volume", "unmount and mount");
     }
 
     @Test
@@ -132,21 +151,6 @@ class LostWriteBacksTest {
         storage.cutPower(Unforced.LOST);
         fixture.reopen();
         assertThatEachLogHas(2);
-    }
-
-    @Test
-    void eachFailureCountsAsANewMount() throws IOException {
-        String first = FailedFsyncs.mountId(storage, DIRECTORY);
-        failAnFsync();
-        String second = FailedFsyncs.mountId(storage, DIRECTORY);
-        restart();
-        time.advanceMillis(1);
-        append(logs().getFirst());
-        storage.failWriteBack(segment(logs().getFirst()));
-        failAnFsync();
-
-        assertThat(List.of(first, second, FailedFsyncs.mountId(storage, DIRECTORY)))
-                .doesNotHaveDuplicates();
     }
 
     private List<PartitionLog> logs() {
@@ -165,7 +169,6 @@ class LostWriteBacksTest {
     }
 
     private void listAsFlushed() throws IOException {
-        fixture.dirs().runMarks().registered(1);
         fixture.dirs().runMarks().flushedTopics().update(List.of(LogFixture.PARTITION.topicId()), _ -> true);
     }
 
