@@ -486,8 +486,11 @@ final class LogDirectory implements LogJournal {
     }
 
     StorageException fail(String what, IOException cause) {
-        // First, since the node may exit as soon as the directory is offline.
-        failedFsyncs.markIfFsync(cause);
+        failedFsyncs.markAfter(cause, () -> reportFailure(cause));
+        return new StorageException(what + ": log directory '" + path + "' is offline, " + cause, path, cause);
+    }
+
+    private void reportFailure(IOException cause) {
         var offline = new LogDirState.Offline(path, cause);
         if (closing && journal != null && journal.isClosed()) {
             // Every log is on disk, and a failure would cost the replicas their eligibility.
@@ -496,7 +499,10 @@ final class LogDirectory implements LogJournal {
             LOG.error("Log directory is offline until the next start path={}", path, cause);
             listener.failed(offline);
         }
-        return new StorageException(what + ": log directory '" + path + "' is offline, " + cause, path, cause);
+    }
+
+    FailedFsyncs failedFsyncs() {
+        return failedFsyncs;
     }
 
     private synchronized boolean goOffline(LogDirState.Offline offline) {

@@ -352,6 +352,11 @@ public final class LogDirs implements AutoCloseable {
         listeners.forEach(listener -> listener.accept(state));
     }
 
+    /// Whether a directory has yet to record a failed fsync for the next start. Does not wait for a disk.
+    public boolean isRecordingFailedFsync() {
+        return directories.stream().anyMatch(it -> it.failedFsyncs().isPending());
+    }
+
     /// The broker epoch in the clean-shutdown markers, -1 after a crash or if they differ (KIP-966).
     public long previousBrokerEpoch() {
         long epoch = -1;

@@ -2,6 +2,7 @@ package io.moldau.log.storage;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,25 +19,34 @@ public final class FailedFsyncs {
 
     private final LogStorage storage;
     private final Path logDir;
-    private boolean marked;
+    private final AtomicBoolean failed = new AtomicBoolean();
+    private volatile boolean attempted;
 
     public FailedFsyncs(LogStorage storage, Path logDir) {
         this.storage = storage;
         this.logDir = logDir;
     }
 
-    /// Waits for the disk only if the failure is of an fsync.
-    public void markIfFsync(IOException failure) {
-        if (DiskException.isFailedFsync(failure)) {
-            markOnce();
+    /// Reports a failure of the directory, and then leaves the marker if the failure is of an fsync. In this order,
+    /// since a failing disk can hang, and its leaders must move meanwhile.
+    public void markAfter(IOException failure, Runnable report) {
+        boolean marks = DiskException.isFailedFsync(failure) && failed.compareAndSet(false, true);
+        try {
+            report.run();
+        } finally {
+            if (marks) {
+                mark();
+                attempted = true;
+            }
         }
     }
 
-    private synchronized void markOnce() {
-        if (marked) {
-            return;
-        }
-        marked = true;
+    /// Whether the marker is about to be written, so that the process should not end yet.
+    public boolean isPending() {
+        return failed.get() && !attempted;
+    }
+
+    private void mark() {
         try {
             storage.replace(logDir.resolve(FILE_NAME), new byte[0], false);
         } catch (IOException e) {

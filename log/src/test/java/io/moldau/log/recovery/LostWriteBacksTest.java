@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -137,6 +138,21 @@ class LostWriteBacksTest {
 
         assertThatThrownBy(logs().getFirst()::open)
                 .hasMessageContainingAll("An fsync has failed on this volume", "unmount and mount");
+    }
+
+    /// Writing the marker can hang.
+    @Test
+    void theFailureIsReportedBeforeTheMarkerIsWritten() throws IOException {
+        var recording = new AtomicBoolean();
+        fixture.dirs()
+                .onOffline(_ -> recording.set(fixture.dirs().isRecordingFailedFsync()
+                        && !storage.exists(DIRECTORY.resolve("moldau-fsync-failed"))));
+
+        failAnFsync();
+
+        assertThat(recording).isTrue();
+        assertThat(fixture.dirs().isRecordingFailedFsync()).isFalse();
+        assertThat(FailedFsyncs.isMarked(storage, DIRECTORY)).isTrue();
     }
 
     @Test

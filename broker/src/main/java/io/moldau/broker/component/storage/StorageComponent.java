@@ -225,7 +225,8 @@ public final class StorageComponent implements Component {
                 && logDirs.directories().stream().noneMatch(LogDirState.Online.class::isInstance)) {
             var failure = new IOException("All log directories have failed, " + path + " last.");
             failureReports.whenStored(
-                    () -> !isRegisteredWithDirectories(), () -> node.faults().handle("log directories", failure));
+                    () -> !isRegisteredWithDirectories() && !logDirs.isRecordingFailedFsync(),
+                    () -> node.faults().handle("log directories", failure));
         }
     }
 
