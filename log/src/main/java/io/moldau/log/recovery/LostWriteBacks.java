@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,7 +55,7 @@ final class LostWriteBacks {
             } else if (isUnflushedState(name, firstUnflushed)) {
                 discardError(directory.resolve(name));
                 try (LogFile file = storage.open(directory.resolve(name), LogStorage.Access.READ_WRITE)) {
-                    rewrite(file, 0, file.size(), CHUNK_BYTES);
+                    rewrite(file, 0, file.size());
                     file.force();
                 }
             }
@@ -100,13 +101,12 @@ final class LostWriteBacks {
         }
     }
 
-    private static void rewriteRecords(LoadedLog log, long offset) throws IOException {
+    private void rewriteRecords(LoadedLog log, long offset) throws IOException {
         if (offset >= log.logEndOffset() || log.segments().isEmpty()) {
             return;
         }
         for (LogSegment segment : LogDigest.from(log.segments(), offset)) {
-            int size = segment.sizeInBytes();
-            rewrite(segment.file(), positionAtOrBefore(segment, offset), size, CHUNK_BYTES);
+            rewrite(segment.file(), positionAtOrBefore(segment, offset), segment.sizeInBytes());
         }
     }
 
@@ -121,15 +121,35 @@ final class LostWriteBacks {
         }
     }
 
-    private static void rewrite(LogFile file, long from, long to, int chunkBytes) throws IOException {
+    /// A copy-on-write file system needs space for what is overwritten. The comparison with the device is only for that
+    /// case, since it reads the page cache where there is no direct I/O.
+    private void rewrite(LogFile file, long from, long to) throws IOException {
+        rewrite(file, from, to, CHUNK_BYTES, to - from > storage.usableBytes(directory) / 2);
+    }
+
+    private void rewrite(LogFile file, long from, long to, int chunkBytes, boolean compare) throws IOException {
         var buffer = ByteBuffer.allocate(Math.clamp(to - from, 0, chunkBytes));
         for (long at = from; at < to; at += chunkBytes) {
             long end = Math.min(to, at + chunkBytes);
             if (tryRead(file, at, buffer.clear().limit((int) (end - at)))) {
-                file.write(buffer.flip(), at);
+                buffer.flip();
+                if (!compare || !isOnDevice(file, at, buffer)) {
+                    file.write(buffer, at);
+                }
             } else if (chunkBytes > PAGE_BYTES) {
-                rewrite(file, at, end, PAGE_BYTES);
+                rewrite(file, at, end, PAGE_BYTES, compare);
             }
+        }
+    }
+
+    private boolean isOnDevice(LogFile file, long position, ByteBuffer cached) throws IOException {
+        var crc = new CRC32C();
+        crc.update(cached.duplicate());
+        try {
+            return storage.checksumOnDevice(file.path(), position, cached.remaining()) == crc.getValue();
+        } catch (DiskException e) {
+            e.throwUnlessReadError();
+            return false;
         }
     }
 

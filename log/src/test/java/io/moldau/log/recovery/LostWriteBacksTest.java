@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
+import io.moldau.common.Uuid;
 import io.moldau.log.LogFixture;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.append.AppendOrigin;
@@ -64,6 +65,24 @@ class LostWriteBacksTest {
 
         appendAndLosePower();
 
+        assertThatEachLogHas(3);
+    }
+
+    @Test
+    void withLittleSpaceOnlyWhatTheDeviceLacksIsWrittenAgain() throws IOException {
+        PartitionLog intact = fixture.log(new TopicIdPartition(new Uuid(1, 1), new TopicPartition("intact", 0)));
+        append(intact);
+        long modifiedMs = storage.lastModifiedMs(segment(intact));
+        failAnFsync();
+        time.advanceMillis(1);
+        storage.capacity(storage.totalBytes(DIRECTORY) - storage.usableBytes(DIRECTORY) + 100_000);
+
+        restart();
+        logs().forEach(PartitionLog::open);
+
+        assertThat(storage.lastModifiedMs(segment(intact))).isEqualTo(modifiedMs);
+        storage.capacity(Long.MAX_VALUE);
+        appendAndLosePower();
         assertThatEachLogHas(3);
     }
 

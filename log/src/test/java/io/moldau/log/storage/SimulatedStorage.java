@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /// Files in memory that know which of their bytes a power cut would leave.
@@ -479,6 +480,19 @@ public final class SimulatedStorage implements LogStorage {
             writesUntilFailure--;
         }
         return writesUntilFailure != 1;
+    }
+
+    @Override
+    public synchronized long checksumOnDevice(Path path, long position, int length) throws IOException {
+        var bytes = ByteBuffer.allocate(length);
+        try (var file = open(path, Access.READ)) {
+            file.read(bytes, position);
+        }
+        file(path).unwritten.get((int) position, (int) position + length).stream()
+                .forEach(at -> bytes.put(at, (byte) 0));
+        var crc = new CRC32C();
+        crc.update(bytes.flip());
+        return crc.getValue();
     }
 
     @Override
