@@ -35,7 +35,7 @@ public final class FailedFsyncs {
             report.run();
         } finally {
             if (marks) {
-                mark();
+                mark(logDir, storage::open);
                 attempted = true;
             }
         }
@@ -46,9 +46,9 @@ public final class FailedFsyncs {
         return failed.get() && !attempted;
     }
 
-    private void mark() {
+    static void mark(Path logDir, OpenFiles.Opener opener) {
         try {
-            storage.replace(logDir.resolve(FILE_NAME), new byte[0], false);
+            opener.open(logDir.resolve(FILE_NAME), LogStorage.Access.CREATE).close();
         } catch (IOException e) {
             LOG.error(
                     "A failed fsync cannot be recorded. Unmount and mount the volume before this broker starts again"

@@ -305,6 +305,8 @@ final class ReopenableFile implements LogFile {
             } catch (IOException e) {
                 if (!closed) {
                     LOG.error("An idle file could not be fsynced; its next write or flush fails file={}", firstPath, e);
+                    // The process may end before that. Such files are in the folders of a log directory.
+                    FailedFsyncs.mark(LogStorage.parent(LogStorage.parent(currentPath())), opener);
                 }
             } finally {
                 done();
@@ -312,6 +314,10 @@ final class ReopenableFile implements LogFile {
         }
         // To close the last descriptor of a deleted file frees its blocks, which takes long.
         return (mayFsync || !unlinked) && closeIfClean();
+    }
+
+    private synchronized Path currentPath() {
+        return path;
     }
 
     private synchronized boolean closeIfClean() {

@@ -123,12 +123,13 @@ class OpenFilesTest {
     void anFsyncErrorAtClosingFailsEveryLaterFsyncAndWrite() throws IOException {
         var fsyncs = new int[1];
         LogFile file = files.open(
-                directory.resolve("failing"),
+                Files.createDirectory(directory.resolve("t-0")).resolve("failing"),
                 Access.CREATE,
                 (path, access) -> new FailsFirstFsync(NioLogStorage.openNow(path, access), fsyncs));
         file.write(bytes("abc"), 0);
         crowdOut();
         assertThat(fsyncs[0]).as("fsyncs before closing").isOne();
+        assertThat(FailedFsyncs.isMarked(storage, directory)).isTrue();
 
         assertThatThrownBy(file::force).hasMessageContaining("Input/output error");
         assertThat(content(file)).isEqualTo("abc");
