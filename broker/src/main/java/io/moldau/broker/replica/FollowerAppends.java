@@ -57,6 +57,9 @@ final class FollowerAppends {
     /// Owned by the mailbox. By this node's metadata, which is newer than its registration; the leader's may not be.
     private boolean inSync;
 
+    /// Owned by the mailbox: see [#wasInSync].
+    private boolean joined;
+
     /// Owned by the mailbox: whether an assigned replica is outside the ISR.
     private boolean underReplicated;
 
@@ -90,15 +93,17 @@ final class FollowerAppends {
     void onRegistration(PartitionRegistration registration) {
         int localId = partition.services.localId();
         inSync = registration.isr().contains(localId);
+        // An election alone can make it the last member, which the ISR keeps when there is no leader.
+        joined = inSync && (joined || registration.leader() != PartitionRegistration.NO_LEADER);
         beingAdded = registration.addingReplicas().contains(localId) && !inSync;
         balancing = registration.isBalancing() && beingAdded;
         underReplicated = registration.isr().size() < registration.replicas().size();
         saveCommittingEpoch();
     }
 
-    /// Inside the mailbox: whether the ISR had this replica when it last followed.
+    /// Inside the mailbox: whether this replica was in the ISR of another leader when it last followed.
     boolean wasInSync() {
-        return inSync;
+        return joined;
     }
 
     /// Inside the mailbox: this node begins to lead.

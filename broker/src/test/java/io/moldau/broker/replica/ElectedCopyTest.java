@@ -53,14 +53,28 @@ class ElectedCopyTest {
         assertThat(local.log().flushedUpTo()).isZero();
     }
 
+    @Test
+    void theLastMemberOfAnIsrWithoutALeaderHasNotJoinedIt() {
+        publish(0, List.of(2), List.of(1), List.of(2));
+        local.append(0);
+        publish(1, PartitionRegistration.NO_LEADER, List.of(1), List.of(1), List.of(2));
+
+        elect(2, List.of(1), List.of(2));
+
+        assertThat(local.log().flushedUpTo()).isOne();
+    }
+
     private void electWithTwoRecords(List<Integer> isrBefore, List<Integer> adding, List<Integer> removing) {
         publish(0, isrBefore, adding, removing);
         local.append(0);
         local.append(0);
         assertThat(local.log().flushedUpTo()).isZero();
 
-        publish(1, List.of(1), adding, removing);
+        elect(1, adding, removing);
+    }
 
+    private void elect(int epoch, List<Integer> adding, List<Integer> removing) {
+        publish(epoch, List.of(1), adding, removing);
         Await.until(
                 "broker 1 leads",
                 () -> local.partitions.get(LocalReplicas.PARTITION) instanceof HostedPartition.Online(Partition it)
@@ -68,6 +82,10 @@ class ElectedCopyTest {
     }
 
     private void publish(int epoch, List<Integer> isr, List<Integer> adding, List<Integer> removing) {
+        publish(epoch, isr.getFirst(), isr, adding, removing);
+    }
+
+    private void publish(int epoch, int leader, List<Integer> isr, List<Integer> adding, List<Integer> removing) {
         local.publish(new PartitionRegistration(
                 List.of(1, 2),
                 List.of(Uuid.ZERO, Uuid.ZERO),
@@ -76,7 +94,7 @@ class ElectedCopyTest {
                 adding,
                 List.of(),
                 List.of(),
-                isr.getFirst(),
+                leader,
                 LeaderRecoveryState.RECOVERED,
                 epoch,
                 epoch));
