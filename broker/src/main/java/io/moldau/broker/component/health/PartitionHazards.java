@@ -62,8 +62,8 @@ final class PartitionHazards {
                     + some(records.stream())
                     + ". Check the disk, and start the partition's other replicas; the repair is retried. If no"
                     + " replica has the records, stop the broker and restore the file, or move consumers past them"
-                    + " with 'moldau groups reset-offsets'. Do not move them past records that are in a tier:"
-                    + " they read those from the store.");
+                    + " with 'moldau groups reset-offsets'. Records that are in a tier are an exception:"
+                    + " consumers read them from the store, unless tier_stalled names them.");
         }
         if (!indexes.isEmpty()) {
             text.add(
