@@ -58,6 +58,8 @@ final class TrainingRun {
         var all = new HashMap<>(settings);
         all.put("node.id", Integer.toString(id));
         all.put("log.retention.ms", "-1");
+        // On a busy machine a pause of 2 s would have a broker fenced, and the load follows no change of leader.
+        all.put("broker.session.timeout.ms", "120000");
         // Its classes would enlarge the cache, which every node keeps in memory.
         all.put("moldau.balance.mode", "off");
         all.put("log.dirs", folder.resolve("node-" + id).toString());
