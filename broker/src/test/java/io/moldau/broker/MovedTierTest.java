@@ -119,6 +119,22 @@ class MovedTierTest {
         assertThat(stall()).isEmpty();
     }
 
+    /// Without the first piece's index, the manifest cannot be derived.
+    @Test
+    void aManifestThatIsDeletedRightAfterItsUploadIsWrittenAgain() throws Exception {
+        loseObjectsThatTheLeaderHasRead();
+        deleteFirstRecord();
+        Files.delete(objects(".index").getFirst());
+        List<Path> earlier = objects(".manifest");
+
+        produceThirdSegment();
+        Await.whileTrue(() -> earlier.containsAll(objects(".manifest")));
+        Path manifest = objects(".manifest").getLast();
+        Files.delete(manifest);
+
+        Await.until("the manifest is back", WAIT, () -> Files.exists(manifest));
+    }
+
     @Test
     void localSegmentsStayIfAllObjectsAreDeleted() throws Exception {
         loseObjectsThatCannotBeUploadedAgain(".index", ".log", ".manifest");
@@ -207,11 +223,7 @@ class MovedTierTest {
     @Test
     void aPieceThatCannotBeUploadedAgainDoesNotHoldUpTheNext() throws Exception {
         loseObjectsThatTheLeaderHasRead();
-        try (Admin admin = admin()) {
-            admin.deleteRecords(Map.of(ORDERS, RecordsToDelete.beforeOffset(1)))
-                    .all()
-                    .get();
-        }
+        deleteFirstRecord();
         Path second = objects(".index").getLast();
 
         delete(".index", ".log");
@@ -361,18 +373,26 @@ class MovedTierTest {
     private void loseObjectsThatCannotBeUploadedAgain(String... suffixes) throws Exception {
         loseObjectsThatTheLeaderHasRead();
         setUploadQuota(1);
-        uploadThirdSegment();
+        produceThirdSegment();
+        Await.whileTrue(() -> pointer().endOffset() < 5);
         delete(suffixes);
     }
 
-    private void uploadThirdSegment() throws Exception {
+    private void deleteFirstRecord() throws Exception {
+        try (Admin admin = admin()) {
+            admin.deleteRecords(Map.of(ORDERS, RecordsToDelete.beforeOffset(1)))
+                    .all()
+                    .get();
+        }
+    }
+
+    private void produceThirdSegment() throws Exception {
         try (var producer = new KafkaProducer<>(
                 Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers()),
                 new StringSerializer(),
                 new StringSerializer())) {
             producer.send(new ProducerRecord<>("orders", "x".repeat(800_000))).get();
         }
-        Await.until("the third segment is uploaded", WAIT, () -> offset(OffsetSpec.latestTiered()) == 4);
     }
 
     private void setUploadQuota(long bytesPerSecond) throws Exception {

@@ -68,6 +68,8 @@ final class TierLeader {
     private CompletableFuture<?> commit = CompletableFuture.completedFuture(null);
     private TierManifest manifest = TierManifest.EMPTY;
     private String manifestName = "";
+    /// The last one that this leader has written, so that it can restore it although it has never read it.
+    private @Nullable Written written;
     /// When this leader first saw each name of the manifest's garbage; wall clocks may jump.
     private final Map<String, Long> garbageSinceNanos = new HashMap<>();
     /// The part of that garbage which is gone.
@@ -162,7 +164,9 @@ final class TierLeader {
         }
         if (!tier.manifest().equals(manifestName)) {
             try {
-                manifest = TierManifest.of(tiers.objects(), tiers.prefix(partition), tier);
+                manifest = written != null && written.name().equals(tier.manifest())
+                        ? written.manifest()
+                        : TierManifest.of(tiers.objects(), tiers.prefix(partition), tier);
             } catch (StoreException e) {
                 return replaceLostManifest(settings, tier, image, e);
             }
@@ -301,7 +305,7 @@ final class TierLeader {
                     partition.topicPartition());
             return false;
         }
-        next.put(tiers.objects(), tiers.prefix(partition) + pointer.manifest());
+        write(pointer.manifest(), next);
         LOG.warn(
                 "The metadata has an older tier than the store. Rebuilding it partition={} startOffset={} endOffset={}",
                 partition.topicPartition(),
@@ -474,7 +478,7 @@ final class TierLeader {
 
     private record Uploaded(Piece piece, int endEpoch) {}
 
-    private record Written(String name, long bytes) {}
+    private record Written(String name, TierManifest manifest) {}
 
     /// Writes the next manifest, without the pieces below `start`, and commits it.
     private boolean propose(TierPointer tier, long start, @Nullable Uploaded uploaded, MetadataImage image)
@@ -485,7 +489,7 @@ final class TierLeader {
                 start,
                 uploaded == null ? tier.endOffset() : uploaded.piece().endOffset(),
                 uploaded == null ? tier.endEpoch() : uploaded.endEpoch(),
-                next.bytes(),
+                next.manifest().bytes(),
                 next.name()));
         return true;
     }
@@ -505,10 +509,13 @@ final class TierLeader {
         if (uploaded != null) {
             pieces.add(uploaded.piece());
         }
-        var next = new TierManifest(pieces, garbage);
-        String name = freshName(tier, image) + TierNames.MANIFEST;
+        return write(freshName(tier, image) + TierNames.MANIFEST, new TierManifest(pieces, garbage));
+    }
+
+    private Written write(String name, TierManifest next) throws StoreException {
         next.put(tiers.objects(), tiers.prefix(partition) + name);
-        return new Written(name, next.bytes());
+        written = new Written(name, next);
+        return written;
     }
 
     private void send(TierPointer pointer) {
