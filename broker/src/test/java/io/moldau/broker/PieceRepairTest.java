@@ -2,6 +2,7 @@ package io.moldau.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.common.hazard.Hazard;
 import io.moldau.testing.Await;
 import io.moldau.testing.LiveFiles;
 import io.moldau.testing.Part;
@@ -35,6 +36,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// With two replicas, whose segments have different boundaries, the leader uploads lost pieces again.
@@ -132,6 +134,47 @@ class PieceRepairTest {
         }
     }
 
+    /// The new replica starts at the tier's end, so the old one may have the only intact copy of earlier records.
+    @ParameterizedTest
+    @CsvSource({"corrupt segment, true", "missing piece, true", "none, false"})
+    void aMoveKeepsTheOldLogIfTheTierMayNotReplaceIt(String fault, boolean kept) throws Exception {
+        try (TestCluster cluster = twoBrokers();
+                Admin admin = admin(cluster)) {
+            produce(cluster, List.of(2), VALUES);
+            Await.until("two pieces are uploaded", WAIT, () -> offset(cluster, OffsetSpec.latestTiered()) == 5);
+            configure(cluster, "local.retention.bytes", "1300000");
+            Await.until("a segment is released", WAIT, () -> offset(cluster, OffsetSpec.earliestLocal()) == 3);
+            if (fault.equals("corrupt segment")) {
+                corruptSegment(3);
+                cluster.stop(2);
+                cluster.start();
+                assertAllRecordsAreRead(cluster);
+            } else if (fault.equals("missing piece")) {
+                configure(cluster, "local.retention.bytes", "-2");
+                configure(cluster, "remote.log.copy.disable", "true");
+                Await.whileTrue(() -> !cluster.node(2)
+                        .metadata()
+                        .image()
+                        .configs()
+                        .overrides(io.moldau.metadata.image.ConfigResource.topic("orders"))
+                        .containsKey("remote.log.copy.disable"));
+                Files.delete(objects(".log").stream().sorted().toList().getLast());
+                Await.until(
+                        "a hazard",
+                        WAIT,
+                        () -> cluster.hazards(2).all().stream().anyMatch(it -> it.kind() == Hazard.TIER_STALLED));
+            }
+
+            reassign(admin, List.of(1));
+
+            Await.until("the log is removed", WAIT, () -> !Files.exists(data.resolve("node-2/orders-0")));
+            try (var folders = Files.list(data.resolve("node-2"))) {
+                assertThat(folders.anyMatch(it -> it.toString().endsWith("-stray")))
+                        .isEqualTo(kept);
+            }
+        }
+    }
+
     @Test
     void aConsumerReadsFromTheTierWhatIsCorruptInTheOnlyLocalCopy() throws Exception {
         try (TestCluster cluster = twoBrokers()) {
@@ -166,14 +209,18 @@ class PieceRepairTest {
         }
     }
 
-    private static long localStartOfNewReplica(TestCluster cluster, Admin admin) throws Exception {
-        admin.alterPartitionReassignments(Map.of(ORDERS, Optional.of(new NewPartitionReassignment(List.of(2, 1)))))
+    private static void reassign(Admin admin, List<Integer> replicas) throws Exception {
+        admin.alterPartitionReassignments(Map.of(ORDERS, Optional.of(new NewPartitionReassignment(replicas))))
                 .all()
                 .get();
         Await.until(
                 "the replica is in sync",
                 WAIT,
                 () -> admin.listPartitionReassignments().reassignments().get().isEmpty());
+    }
+
+    private static long localStartOfNewReplica(TestCluster cluster, Admin admin) throws Exception {
+        reassign(admin, List.of(2, 1));
         var copy = cluster.node(1).logDirs().get(new io.moldau.common.TopicPartition("orders", 0));
         return Objects.requireNonNull(copy).view().localLogStartOffset();
     }
@@ -237,10 +284,14 @@ class PieceRepairTest {
     }
 
     private static void expireLocalSegments(TestCluster cluster) throws Exception {
-        var retention = new AlterConfigOp(new ConfigEntry("local.retention.bytes", "1"), AlterConfigOp.OpType.SET);
+        configure(cluster, "local.retention.bytes", "1");
+    }
+
+    private static void configure(TestCluster cluster, String key, String value) throws Exception {
+        var change = new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
         try (Admin admin = admin(cluster)) {
             admin.incrementalAlterConfigs(
-                            Map.of(new ConfigResource(ConfigResource.Type.TOPIC, "orders"), List.of(retention)))
+                            Map.of(new ConfigResource(ConfigResource.Type.TOPIC, "orders"), List.of(change)))
                     .all()
                     .get();
         }

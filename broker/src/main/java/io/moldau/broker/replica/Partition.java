@@ -120,6 +120,9 @@ public final class Partition {
     /// The last leader epoch in which this replica or its leader found no later pieces in the store, or -1.
     volatile int tierCheckedEpoch = -1;
 
+    /// Whether this broker has found an object of the tier missing or corrupt, and has not seen its repair.
+    volatile boolean tierIncomplete;
+
     /// Owned by the mailbox: the last leader epoch in which this replica followed outside the ISR.
     int outOfSyncEpoch = -1;
 

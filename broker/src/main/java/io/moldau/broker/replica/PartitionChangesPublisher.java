@@ -71,13 +71,15 @@ public final class PartitionChangesPublisher implements MetadataPublisher {
         if (remaining == null) {
             return true;
         }
+        Partition replica =
+                registry.get(gone.topicPartition()) instanceof HostedPartition.Online(Partition it) ? it : null;
         return RemovedReplicas.areRedundant(now, remaining)
+                && !(replica != null && replica.tier().mayHaveOnlyCopy())
                 && (RemovedReplicas.wasInSync(
                                 registry.localId(),
                                 before.topics().partition(gone.topicId(), gone.partition()),
                                 remaining)
-                        || (registry.get(gone.topicPartition()) instanceof HostedPartition.Online(Partition it)
-                                && RemovedReplicas.descendFrom(it, remaining)));
+                        || (replica != null && RemovedReplicas.descendFrom(replica, remaining)));
     }
 
     private TopicSettings settingsOf(

@@ -138,6 +138,20 @@ public record PartitionTier(Partition partition) {
                 && damages.stream().anyMatch(it -> it.holds(offset));
     }
 
+    public void setIncomplete(boolean incomplete) {
+        partition.tierIncomplete = incomplete;
+    }
+
+    /// Whether the other replicas may have started at the tier's end, with no evidence that the store has what they
+    /// skipped. A corrupt batch sends them there without the check that precedes the deletion of a local segment.
+    boolean mayHaveOnlyCopy() {
+        TierPointer tier = pointer();
+        return tier.hasRecords()
+                && (partition.tierIncomplete
+                        || partition.log().damages().stream()
+                                .anyMatch(it -> it.ofRecords() && it.fromOffset() < tier.endOffset()));
+    }
+
     /// Whether the local log lacks the tier's last record, or has another one there, as after an unclean election.
     public boolean conflicts() {
         return conflicts(pointer());
