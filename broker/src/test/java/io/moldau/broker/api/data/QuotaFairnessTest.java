@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A client that wants ten times its quota, and does not keep to the waits it is told, beside one that sends small
 /// records at a steady pace. What the second one notices is measured by turns with the first one at work and at
 /// rest, since machines have moods.
-@RunsIn(Part.UNIT)
+@RunsIn(Part.BENCH)
 class QuotaFairnessTest {
 
     private static final int ROUNDS = 12;
