@@ -3,6 +3,7 @@ package io.moldau.metadata.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.common.Errors;
 import io.moldau.common.MoldauVersion;
 import io.moldau.common.Uuid;
 import io.moldau.metadata.controller.BrokerHeartbeats;
@@ -10,6 +11,7 @@ import io.moldau.metadata.controller.ControllerSettings;
 import io.moldau.metadata.controller.TestImages;
 import io.moldau.metadata.controller.op.AlterRecovery;
 import io.moldau.metadata.controller.op.BrokerHeartbeat;
+import io.moldau.metadata.controller.op.CreatePartitions;
 import io.moldau.metadata.controller.op.TrashCalls;
 import io.moldau.metadata.controller.op.TrashPolicy;
 import io.moldau.metadata.image.ConfigResource;
@@ -25,6 +27,7 @@ import io.moldau.metadata.message.BrokerHeartbeatRequest;
 import io.moldau.metadata.message.ReplicaPosition;
 import io.moldau.metadata.message.UndeleteTopicRequest;
 import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.metadata.partition.StripedReplicaPlacer;
 import io.moldau.metadata.record.ClusterRecord;
 import io.moldau.metadata.record.ConfigRecord;
 import io.moldau.metadata.record.FeatureLevelRecord;
@@ -34,7 +37,10 @@ import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.PartitionRecord;
 import io.moldau.metadata.record.TopicRecord;
 import io.moldau.metadata.recovery.RecoverySource.Kind;
+import io.moldau.wire.message.CreatePartitionsRequestData;
+import io.moldau.wire.message.CreatePartitionsRequestData.CreatePartitionsTopic;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -79,6 +85,46 @@ class RecoveredMetadataTest {
                         .records())
                 .hasSize(1);
         assertThat(image.trash().formerNames().of("t")).containsEntry(id, 5L);
+    }
+
+    @Test
+    void partitionsAreAddedOnlyOnceTheGroupCoordinatorsHaveLeaders() {
+        Id other = MetadataRecords.id(new Uuid(8, 8));
+        image = recover(source(
+                Kind.CONTROLLER,
+                apply(
+                        TestImages.withBrokers(3),
+                        level(2),
+                        topic("__consumer_offsets", TOPIC),
+                        soleReplica(TOPIC),
+                        topic("orders", other),
+                        soleReplica(other))));
+        assertThat(addPartition("orders")).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
+
+        report(0, 10);
+
+        assertThat(addPartition("orders")).isEqualTo(Errors.NONE);
+    }
+
+    private static MetadataRecord topic(String name, Id id) {
+        return MetadataRecords.of(
+                TopicRecord.newBuilder().setName(name).setTopicId(id).build());
+    }
+
+    private static MetadataRecord soleReplica(Id topic) {
+        return MetadataRecords.of(PartitionRecord.newBuilder()
+                .setTopicId(topic)
+                .addReplicas(0)
+                .addIsr(0)
+                .build());
+    }
+
+    private Errors addPartition(String topic) {
+        var request = new CreatePartitionsRequestData()
+                .setTopics(List.of(
+                        new CreatePartitionsTopic().setName(topic).setCount(2).setAssignments(null)));
+        var result = new CreatePartitions(new StripedReplicaPlacer(), random).plan(image, request);
+        return Errors.forCode(result.response().results().getFirst().errorCode());
     }
 
     @Test
@@ -245,7 +291,7 @@ class RecoveredMetadataTest {
     }
 
     private PartitionRegistration partition() {
-        return TestImages.partition(image, "t", 0);
+        return Objects.requireNonNull(image.topics().partition(MetadataRecords.uuid(TOPIC), 0));
     }
 
     private MetadataImage at(int term, long offset) {

@@ -29,6 +29,8 @@ public final class CreatePartitions {
     /// From this version on clients are refused what is over their quota (KIP-599).
     public static final int STRICT_QUOTA_VERSION = 3;
 
+    private static final String OFFSETS_TOPIC = "__consumer_offsets";
+
     private final ReplicaPlacer placer;
     private final RandomGenerator random;
 
@@ -101,6 +103,13 @@ public final class CreatePartitions {
                             + " is stored, so most of them would lose their state. To spread the load, reassign the"
                             + " partitions.");
         }
+        if (mayKeepOffsetsOfLostPartitions(image)) {
+            throw new ApiException(
+                    Errors.COORDINATOR_NOT_AVAILABLE,
+                    "After the recovery of the quorum, partitions can be added once all partitions of " + OFFSETS_TOPIC
+                            + " have a leader. Until then, consumers could skip records because of the offsets of a"
+                            + " lost partition. Start the brokers that are down.");
+        }
         if (added > CreateTopics.MAX_PARTITIONS) {
             throw new ApiException(
                     Errors.POLICY_VIOLATION,
@@ -116,6 +125,13 @@ public final class CreatePartitions {
             records.add(MetadataRecords.of(Placement.newPartition(image.cluster(), placements.get(i), partition)
                     .toRecord(id, partition)));
         }
+    }
+
+    /// A group coordinator deletes the offsets of partitions that do not exist when it is elected.
+    private static boolean mayKeepOffsetsOfLostPartitions(MetadataImage image) {
+        return image.isRecoveryUnfinished()
+                && image.topics().topic(OFFSETS_TOPIC) instanceof TopicImage offsets
+                && !offsets.partitions().values().stream().allMatch(PartitionRegistration::hasLeader);
     }
 
     private List<List<Integer>> placements(
