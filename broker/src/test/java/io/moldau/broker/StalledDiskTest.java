@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -37,13 +38,20 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Writes or reads hang in one of the two log directories of broker 2.
 @RunsIn(Part.CI)
@@ -195,6 +203,56 @@ class StalledDiskTest {
             assertThat(send(producer, "deleted", 0).get(1, TimeUnit.MINUTES).offset())
                     .isOne();
         }
+    }
+
+    /// Both take the lock of the log, and begin before the stall is detected.
+    @ParameterizedTest
+    @ValueSource(strings = {"election", "setting"})
+    void aChangeOfALogWhoseDiskHangsDoesNotHoldUpTheMetadata(String change) throws Exception {
+        try (var cluster = start();
+                var admin = Admin.create(Map.of("bootstrap.servers", cluster.address(1, "PLAINTEXT")));
+                var producer = producer(cluster)) {
+            send(producer, "followed", 0).get();
+            // So that the follower's mailbox is idle.
+            Await.until("the high watermark", () -> log(cluster, "followed").highWatermark() == 1);
+            hangingCall = "write";
+            gate = new CountDownLatch(1);
+            Thread roll = Thread.ofPlatform().name("roll").start(log(cluster, "followed")::roll);
+            try {
+                Await.until("a roll that hangs", () -> waitingThreads.contains("roll"));
+                if (change.equals("election")) {
+                    preferBroker2(admin, new org.apache.kafka.common.TopicPartition("followed", 0));
+                } else {
+                    var set = new AlterConfigOp(new ConfigEntry("retention.ms", "86400000"), AlterConfigOp.OpType.SET);
+                    var topic = new ConfigResource(ConfigResource.Type.TOPIC, "followed");
+                    admin.incrementalAlterConfigs(Map.of(topic, List.of(set)))
+                            .all()
+                            .get();
+                }
+
+                cluster.node(2).logDirs().prefer(new TopicPartition("new", 0), data.resolve("healthy"));
+                admin.createTopics(List.of(new NewTopic("new", Map.of(0, List.of(2)))))
+                        .all()
+                        .get();
+
+                assertThat(send(producer, "new", 0).get(1, TimeUnit.MINUTES).offset())
+                        .isZero();
+            } finally {
+                gate.countDown();
+                roll.join();
+            }
+            assertThat(send(producer, "followed", 0).get(1, TimeUnit.MINUTES).offset())
+                    .isOne();
+        }
+    }
+
+    private static void preferBroker2(Admin admin, org.apache.kafka.common.TopicPartition partition) throws Exception {
+        admin.alterPartitionReassignments(Map.of(partition, Optional.of(new NewPartitionReassignment(List.of(2, 1)))))
+                .all()
+                .get();
+        admin.electLeaders(ElectionType.PREFERRED, Set.of(partition))
+                .partitions()
+                .get();
     }
 
     @Test

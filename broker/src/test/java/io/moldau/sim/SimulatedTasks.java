@@ -42,6 +42,11 @@ final class SimulatedTasks implements BackgroundTasks {
     }
 
     @Override
+    public Executor awaitedThread(String name) {
+        return Runnable::run;
+    }
+
+    @Override
     public Executor pool(String name, int threads) {
         return SimulatedExecutor.pool(machine, name);
     }

@@ -8,10 +8,12 @@ import java.util.concurrent.RejectedExecutionException;
 final class DirectoryWriters {
 
     private final Executor threads;
+    final DirectoryChanges changes;
     private volatile boolean blocked;
 
-    DirectoryWriters(Executor threads) {
+    DirectoryWriters(Executor threads, Executor changeThread) {
         this.threads = threads;
+        this.changes = new DirectoryChanges(changeThread);
     }
 
     /// Whether a write or read hangs, so that no other thread may touch the directory's logs.

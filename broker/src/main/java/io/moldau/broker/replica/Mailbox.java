@@ -85,6 +85,18 @@ public final class Mailbox {
         }
     }
 
+    /// As [#submit], but with writers the task runs on their [DirectoryChanges]. Only for the metadata loader.
+    void change(Runnable task) {
+        if (writers == null || isBlocked()) {
+            submit(task);
+            return;
+        }
+        left.add(task);
+        if (inside.compareAndSet(false, true)) {
+            writers.get().changes.execute(this::exit);
+        }
+    }
+
     private void leave(Runnable task) {
         left.add(task);
         if (inside.compareAndSet(false, true)) {

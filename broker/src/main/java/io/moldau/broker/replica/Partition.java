@@ -267,7 +267,7 @@ public final class Partition {
 
     /// This node leads in the registration's leader epoch.
     void becomeLeader(PartitionRegistration registration, TopicSettings topicSettings) {
-        mailbox.submit(() -> lead(registration, topicSettings));
+        mailbox.change(() -> lead(registration, topicSettings));
     }
 
     void resumeElection() {
@@ -377,7 +377,7 @@ public final class Partition {
 
     /// Another node leads, or nobody.
     void becomeFollower(PartitionRegistration registration, TopicSettings topicSettings) {
-        mailbox.submit(() -> {
+        mailbox.change(() -> {
             if (registration.leaderEpoch() < role.leaderEpoch()) {
                 return;
             }
@@ -415,7 +415,7 @@ public final class Partition {
     }
 
     void updateSettings(TopicSettings topicSettings) {
-        mailbox.submit(() -> {
+        mailbox.change(() -> {
             long start = logStartOffset();
             settings = topicSettings;
             log.updateConfig(topicSettings.log());

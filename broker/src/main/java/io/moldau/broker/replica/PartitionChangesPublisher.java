@@ -61,6 +61,7 @@ public final class PartitionChangesPublisher implements MetadataPublisher {
         if (!changed.isEmpty()) {
             registry.updateSettings(changed);
         }
+        registry.awaitChanges();
         if (!changes.deleted().isEmpty()) {
             registry.awaitRemovals();
         }

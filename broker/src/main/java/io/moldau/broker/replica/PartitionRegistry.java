@@ -146,11 +146,13 @@ public final class PartitionRegistry implements AutoCloseable {
         removals = new LogRemovals(background, services.faults());
     }
 
-    /// With several log directories, each gets threads of its own for appends. To be called before any metadata is
-    /// published.
-    public void writeOn(Supplier<Executor> newThreads) {
+    /// With several log directories, each gets threads of its own for appends, and one for changes of its replicas. To
+    /// be called before any metadata is published.
+    public void writeOn(Supplier<Executor> newThreads, Supplier<Executor> newChangeThread) {
         if (logs.directories().size() > 1) {
-            logs.directories().forEach(it -> services.writers().put(it.path(), new DirectoryWriters(newThreads.get())));
+            for (LogDirState it : logs.directories()) {
+                services.writers().put(it.path(), new DirectoryWriters(newThreads.get(), newChangeThread.get()));
+            }
         }
     }
 
@@ -532,6 +534,11 @@ public final class PartitionRegistry implements AutoCloseable {
                     partition.partition(),
                     e.getMessage());
         }
+    }
+
+    /// Waits for the replicas to apply their new roles and settings, except on a disk that does not respond.
+    void awaitChanges() {
+        services.writers().values().forEach(it -> it.changes.awaitProgress());
     }
 
     /// Gives the logs that were just deleted or set aside a moment to go.

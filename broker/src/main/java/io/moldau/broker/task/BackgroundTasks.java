@@ -22,6 +22,11 @@ public interface BackgroundTasks {
     /// As [#background], for one kind of slow work that must not occupy those threads. Ends with the node.
     Executor pool(String name, int threads);
 
+    /// As [#awaited], but a thread of its own, which ends with the node.
+    default Executor awaitedThread(String name) {
+        return pool(name, 1);
+    }
+
     /// So many threads for each log directory, for fsyncs. They end with the node.
     Function<Path, Executor> flushers(int threads);
 

@@ -40,7 +40,7 @@ class MailboxTest {
     void aWriteAndTheTasksBehindItRunOnAWriter() {
         var ran = new ArrayList<String>();
         var pool = new ArrayDeque<Runnable>();
-        var writers = new DirectoryWriters(pool::add);
+        var writers = new DirectoryWriters(pool::add, Runnable::run);
         var ofDisk = new Mailbox(faults, () -> writers);
         assertThat(ofDisk.tryEnter()).isTrue();
         ofDisk.submit(() -> ran.add("before"));
@@ -59,7 +59,7 @@ class MailboxTest {
     void whileTheDiskHangsEveryTaskIsLeftToAWriter() {
         var ran = new ArrayList<String>();
         var pool = new ArrayDeque<Runnable>();
-        var writers = new DirectoryWriters(pool::add);
+        var writers = new DirectoryWriters(pool::add, Runnable::run);
         var ofDisk = new Mailbox(faults, () -> writers);
         writers.setBlocked(true);
 
@@ -75,10 +75,28 @@ class MailboxTest {
     }
 
     @Test
+    void aChangeRunsOnItsOwnThreadAndKeepsItsPlace() {
+        var ran = new ArrayList<String>();
+        var thread = new ArrayDeque<Runnable>();
+        var writers = new DirectoryWriters(Runnable::run, thread::add);
+        var ofDisk = new Mailbox(faults, () -> writers);
+
+        ofDisk.change(() -> ran.add("election"));
+        ofDisk.write(() -> ran.add("write"));
+        ofDisk.change(() -> ran.add("setting"));
+        writers.changes.awaitProgress();
+        assertThat(ran).isEmpty();
+
+        thread.remove().run();
+        assertThat(ran).containsExactly("election", "write", "setting");
+        assertThat(thread).isEmpty();
+    }
+
+    @Test
     void aBusyMailboxGivesOthersATurnOnTheWriter() {
         var ran = new ArrayList<Integer>();
         var pool = new ArrayDeque<Runnable>();
-        var writers = new DirectoryWriters(pool::add);
+        var writers = new DirectoryWriters(pool::add, Runnable::run);
         var busy = new Mailbox(faults, () -> writers);
         IntStream.range(0, 100).forEach(i -> busy.write(() -> ran.add(i)));
         new Mailbox(faults, () -> writers).write(() -> ran.add(-1));

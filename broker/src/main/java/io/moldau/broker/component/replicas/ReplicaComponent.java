@@ -130,7 +130,9 @@ public final class ReplicaComponent implements Component {
                 metrics);
         partitions.removeLogsOn(node.tasks().awaited());
         int writers = Math.max(2, Runtime.getRuntime().availableProcessors());
-        partitions.writeOn(() -> node.tasks().pool("log-writer", writers));
+        partitions.writeOn(
+                () -> node.tasks().pool("log-writer", writers),
+                () -> node.tasks().awaitedThread("replica-changes"));
         Executor stallThread = node.tasks().pool("disk-stall", 1);
         storage.stalls().addListener((stalled, blocked) -> stallThread.execute(() -> onStall(stalled, blocked)));
         this.assignments = new DirectoryAssignments(
