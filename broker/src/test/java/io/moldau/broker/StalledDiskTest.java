@@ -230,13 +230,7 @@ class StalledDiskTest {
                             .get();
                 }
 
-                cluster.node(2).logDirs().prefer(new TopicPartition("new", 0), data.resolve("healthy"));
-                admin.createTopics(List.of(new NewTopic("new", Map.of(0, List.of(2)))))
-                        .all()
-                        .get();
-
-                assertThat(send(producer, "new", 0).get(1, TimeUnit.MINUTES).offset())
-                        .isZero();
+                assertThatANewTopicIsServed(cluster, admin, producer);
             } finally {
                 gate.countDown();
                 roll.join();
@@ -244,6 +238,49 @@ class StalledDiskTest {
             assertThat(send(producer, "followed", 0).get(1, TimeUnit.MINUTES).offset())
                     .isOne();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRemovalThatHangsHoldsUpTheMetadataOnlyUntilTheStallIsDetected(boolean undeletes) throws Exception {
+        try (var cluster = start();
+                var admin = Admin.create(Map.of("bootstrap.servers", cluster.address(1, "PLAINTEXT")));
+                var producer = producer(cluster)) {
+            Uuid trashed = moveToTrash(cluster, producer);
+            send(producer, "alone", 0).get();
+            hangingCall = "rename";
+            gate = new CountDownLatch(1);
+            try {
+                admin.deleteTopics(List.of("alone")).all().get();
+                Await.until("a removal that hangs", () -> !waitingThreads.isEmpty());
+                if (undeletes) {
+                    undelete(cluster, trashed);
+                } else {
+                    admin.createTopics(List.of(new NewTopic("alone", Map.of(0, List.of(2)))))
+                            .all()
+                            .get();
+                }
+
+                assertThatANewTopicIsServed(cluster, admin, producer);
+            } finally {
+                gate.countDown();
+            }
+            try (var fresh = producer(cluster)) {
+                assertThat(send(fresh, undeletes ? "deleted" : "alone", 0)
+                                .get(1, TimeUnit.MINUTES)
+                                .offset())
+                        .isEqualTo(undeletes ? 1 : 0);
+            }
+        }
+    }
+
+    private void assertThatANewTopicIsServed(TestCluster cluster, Admin admin, KafkaProducer<String, String> producer)
+            throws Exception {
+        cluster.node(2).logDirs().prefer(new TopicPartition("new", 0), data.resolve("healthy"));
+        admin.createTopics(List.of(new NewTopic("new", Map.of(0, List.of(2)))))
+                .all()
+                .get();
+        assertThat(send(producer, "new", 0).get(1, TimeUnit.MINUTES).offset()).isZero();
     }
 
     private static void preferBroker2(Admin admin, org.apache.kafka.common.TopicPartition partition) throws Exception {

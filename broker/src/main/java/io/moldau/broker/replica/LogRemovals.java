@@ -10,6 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /// Deletes or sets aside the logs of replicas that have left this node, one after the other on a background thread.
@@ -27,12 +28,13 @@ final class LogRemovals {
     private final Executor background;
     private final FaultHandler faults;
 
-    /// Held while a removal runs.
-    private final Object running = new Object();
+    /// Held while a removal runs. Fair, so that the metadata loader waits for one removal and not for all.
+    private final ReentrantLock running = new ReentrantLock(true);
 
     // Guarded by this. A removal stays in the map until it is done.
     private final SequencedMap<TopicPartition, Removal> pending = new LinkedHashMap<>();
     private Set<Path> blocked = Set.of();
+    private @Nullable Removal current;
     private boolean draining;
     private final Semaphore drained = new Semaphore(0);
 
@@ -59,11 +61,45 @@ final class LogRemovals {
         drain();
     }
 
-    /// Whether [#finish] would wait for a disk that hangs.
+    boolean isPending(TopicPartition partition) {
+        return removalOf(partition) != null;
+    }
+
+    /// Whether the partition's removal is on a disk that hangs.
     synchronized boolean isBlocked(TopicPartition partition) {
-        return pending.get(partition) instanceof Removal(Runnable _, Path directory)
+        return isBlocked(pending.get(partition));
+    }
+
+    private boolean isBlocked(@Nullable Removal removal) {
+        return removal instanceof Removal(Runnable _, Path directory)
                 && directory != null
                 && blocked.contains(directory);
+    }
+
+    private synchronized boolean hangs() {
+        return isBlocked(current);
+    }
+
+    /// Runs a step between two removals, for one that needs what they lock.
+    ///
+    /// @return false, without running it, once the running removal is found to hang
+    boolean runBetween(Runnable step) {
+        try {
+            do {
+                if (hangs()) {
+                    return false;
+                }
+            } while (!running.tryLock(PATIENCE_MS, TimeUnit.MILLISECONDS));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+        try {
+            step.run();
+            return true;
+        } finally {
+            running.unlock();
+        }
     }
 
     private void drain() {
@@ -101,20 +137,26 @@ final class LogRemovals {
         if (removalOf(partition) == null) {
             return;
         }
-        synchronized (running) {
-            Removal removal = removalOf(partition);
-            try {
-                if (removal != null) {
-                    removal.action().run();
-                }
-            } catch (RuntimeException e) {
-                faults.handle("removing the log of " + partition, e);
-            } finally {
-                synchronized (this) {
-                    pending.remove(partition, removal);
-                }
+        running.lock();
+        Removal removal = begin(partition);
+        try {
+            if (removal != null) {
+                removal.action().run();
             }
+        } catch (RuntimeException e) {
+            faults.handle("removing the log of " + partition, e);
+        } finally {
+            synchronized (this) {
+                pending.remove(partition, removal);
+                current = null;
+            }
+            running.unlock();
         }
+    }
+
+    private synchronized @Nullable Removal begin(TopicPartition partition) {
+        current = pending.get(partition);
+        return current;
     }
 
     void finishAll() {

@@ -351,35 +351,49 @@ public final class PartitionRegistry implements AutoCloseable {
         if (now instanceof HostedPartition.Offline) {
             return null;
         }
-        if (removals.isBlocked(id.topicPartition()) || isInStalledTrash(id)) {
+        if (!followsRemoval(id)) {
+            openLog(id, registration, settings);
+        } else if (removals.isBlocked(id.topicPartition())
+                || isInStalledTrash(id)
+                || !removals.runBetween(() -> openLog(id, registration, settings))) {
             openRetries.failed(id.topicPartition());
             hosted.put(
                     id.topicPartition(),
                     new HostedPartition.Offline(
-                            "its log, or an earlier one of that name, is on a disk that does not respond"));
-            return null;
+                            "its log, or an earlier one of that name, waits for a disk that does not respond"));
         }
+        return get(id.topicPartition()) instanceof HostedPartition.Online(Partition it) ? it : null;
+    }
+
+    /// Whether an earlier log has to give up the name, or this one has to leave the trash.
+    private boolean followsRemoval(TopicIdPartition id) {
+        TopicPartition name = TrashNames.of(id.topicId(), id.partition());
+        // In the order in which a log passes them.
+        return removals.isPending(id.topicPartition())
+                || trashing.containsKey(name)
+                || removals.isPending(name)
+                || logs.trash().get(id.topicId(), id.partition()) != null;
+    }
+
+    private void openLog(TopicIdPartition id, PartitionRegistration registration, TopicSettings settings) {
         removals.finish(id.topicPartition());
         finishTrashing(TrashNames.of(id.topicId(), id.partition()));
         if (locations.isInFailedDirectory(id, registration)) {
             LOG.error("The log directory has failed topic={} partition={}", id.topic(), id.partition());
             settle(id, new HostedPartition.Offline("the log directory it is in failed or was not there at the start"));
-            return null;
+            return;
         }
         try {
             PartitionLog log = logs.getOrCreate(id, settings.log());
-            var partition = new Partition(id, log, settings, services);
-            settle(id, new HostedPartition.Online(partition));
-            return partition;
+            settle(id, new HostedPartition.Online(new Partition(id, log, settings, services)));
         } catch (StorageException e) {
             LOG.error("No log for topic={} partition={} cause={}", id.topic(), id.partition(), e.getMessage());
             settle(id, new HostedPartition.Offline(String.valueOf(e.getMessage())));
-            return null;
         } catch (ApiException e) {
             // The others have nothing to do with it.
             if (isRefused(id)) {
                 settle(id, new HostedPartition.Offline(String.valueOf(e.getMessage())));
-                return null;
+                return;
             }
             if (openRetries.failed(id.topicPartition())) {
                 LOG.error(
@@ -389,7 +403,6 @@ public final class PartitionRegistry implements AutoCloseable {
                         e.getMessage());
             }
             hosted.put(id.topicPartition(), new HostedPartition.Offline(String.valueOf(e.getMessage())));
-            return null;
         }
     }
 
