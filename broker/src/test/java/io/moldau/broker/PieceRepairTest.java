@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -29,6 +30,7 @@ import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -36,7 +38,6 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// With two replicas, whose segments have different boundaries, the leader uploads lost pieces again.
@@ -134,44 +135,87 @@ class PieceRepairTest {
         }
     }
 
-    /// The new replica starts at the tier's end, so the old one may have the only intact copy of earlier records.
+    /// The new replica would start at the tier's end, because of a released segment or a corrupt batch.
     @ParameterizedTest
-    @CsvSource({"corrupt segment, true", "missing piece, true", "none, false"})
-    void aMoveKeepsTheOldLogIfTheTierMayNotReplaceIt(String fault, boolean kept) throws Exception {
+    @ValueSource(strings = {".index", ".log"})
+    void theLeaderIsMovedOnlyOnceTheTierHasItsRecords(String corruptObject) throws Exception {
         try (TestCluster cluster = twoBrokers();
                 Admin admin = admin(cluster)) {
             produce(cluster, List.of(2), VALUES);
             Await.until("two pieces are uploaded", WAIT, () -> offset(cluster, OffsetSpec.latestTiered()) == 5);
-            configure(cluster, "local.retention.bytes", "1300000");
-            Await.until("a segment is released", WAIT, () -> offset(cluster, OffsetSpec.earliestLocal()) == 3);
-            if (fault.equals("corrupt segment")) {
+            List<Path> objects = objects(corruptObject).stream().sorted().toList();
+            Path object = corruptObject.equals(".index") ? objects.getLast() : objects.getFirst();
+            if (corruptObject.equals(".index")) {
+                releaseFirstSegment(cluster);
+            } else {
                 corruptSegment(3);
+            }
+            corrupt(object);
+
+            startMove(admin, List.of(1));
+
+            awaitWaitingMove(cluster, object);
+            assertThat(admin.listPartitionReassignments().reassignments().get()).containsOnlyKeys(ORDERS);
+            Files.delete(object);
+            awaitDeletionOnBroker2(cluster);
+            assertAllRecordsAreRead(cluster);
+        }
+    }
+
+    @ParameterizedTest(name = "while its broker is down: {0}")
+    @ValueSource(booleans = {false, true})
+    void theLogOfARemovedFollowerStaysUntilTheTierHasItsRecords(boolean isDown) throws Exception {
+        try (TestCluster cluster = twoBrokers();
+                Admin admin = admin(cluster)) {
+            produce(cluster, List.of(2), VALUES);
+            Await.until("two pieces are uploaded", WAIT, () -> offset(cluster, OffsetSpec.latestTiered()) == 5);
+            releaseFirstSegment(cluster);
+            reassign(admin, List.of(1, 2));
+            admin.electLeaders(ElectionType.PREFERRED, Set.of(ORDERS))
+                    .partitions()
+                    .get();
+            Path index = objects(".index").stream().sorted().toList().getLast();
+            byte[] intact = Files.readAllBytes(index);
+            corrupt(index);
+            if (isDown) {
                 cluster.stop(2);
-                cluster.start();
-                assertAllRecordsAreRead(cluster);
-            } else if (fault.equals("missing piece")) {
-                configure(cluster, "local.retention.bytes", "-2");
-                configure(cluster, "remote.log.copy.disable", "true");
-                Await.whileTrue(() -> !cluster.node(2)
-                        .metadata()
-                        .image()
-                        .configs()
-                        .overrides(io.moldau.metadata.image.ConfigResource.topic("orders"))
-                        .containsKey("remote.log.copy.disable"));
-                Files.delete(objects(".log").stream().sorted().toList().getLast());
-                Await.until(
-                        "a hazard",
-                        WAIT,
-                        () -> cluster.hazards(2).all().stream().anyMatch(it -> it.kind() == Hazard.TIER_STALLED));
             }
 
             reassign(admin, List.of(1));
+            cluster.start();
 
-            Await.until("the log is removed", WAIT, () -> !Files.exists(data.resolve("node-2/orders-0")));
-            try (var folders = Files.list(data.resolve("node-2"))) {
-                assertThat(folders.anyMatch(it -> it.toString().endsWith("-stray")))
-                        .isEqualTo(kept);
-            }
+            awaitWaitingMove(cluster, index);
+            assertThat(data.resolve("node-2/orders-0")).exists();
+            Files.write(index, intact);
+            awaitDeletionOnBroker2(cluster);
+        }
+    }
+
+    private static void releaseFirstSegment(TestCluster cluster) throws Exception {
+        configure(cluster, "local.retention.bytes", "1300000");
+        Await.until("a segment is released", WAIT, () -> offset(cluster, OffsetSpec.earliestLocal()) == 3);
+    }
+
+    private static void corrupt(Path object) throws Exception {
+        byte[] bytes = Files.readAllBytes(object);
+        bytes[bytes.length / 2] ^= 1;
+        Files.write(object, bytes);
+    }
+
+    private static void awaitWaitingMove(TestCluster cluster, Path object) {
+        Await.until(
+                "a hazard",
+                WAIT,
+                () -> cluster.hazards(2).all().stream()
+                        .anyMatch(it -> it.text().contains("The move of orders-0")
+                                && it.text().contains(object.getFileName().toString())));
+    }
+
+    private void awaitDeletionOnBroker2(TestCluster cluster) throws Exception {
+        Await.until("the log is removed", WAIT, () -> !Files.exists(data.resolve("node-2/orders-0")));
+        Await.until("no hazard", WAIT, () -> cluster.hazards(2).count(Hazard.TIER_STALLED) == 0);
+        try (var folders = Files.list(data.resolve("node-2"))) {
+            assertThat(folders).noneMatch(it -> it.toString().endsWith("-stray"));
         }
     }
 
@@ -209,10 +253,14 @@ class PieceRepairTest {
         }
     }
 
-    private static void reassign(Admin admin, List<Integer> replicas) throws Exception {
+    private static void startMove(Admin admin, List<Integer> replicas) throws Exception {
         admin.alterPartitionReassignments(Map.of(ORDERS, Optional.of(new NewPartitionReassignment(replicas))))
                 .all()
                 .get();
+    }
+
+    private static void reassign(Admin admin, List<Integer> replicas) throws Exception {
+        startMove(admin, replicas);
         Await.until(
                 "the replica is in sync",
                 WAIT,

@@ -4,8 +4,10 @@ import io.moldau.common.FaultHandler;
 import io.moldau.common.TopicPartition;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
@@ -22,8 +24,11 @@ final class LogRemovals {
     /// On a healthy disk the logs of a deleted topic are gone when its deletion is acknowledged.
     private static final long PATIENCE_MS = 500;
 
+    static final CompletableFuture<?> AT_ONCE = CompletableFuture.completedFuture(null);
+
     /// @param directory of the log, null if there is none
-    private record Removal(Runnable action, @Nullable Path directory) {}
+    /// @param due until it completes, only [#finish] runs the action
+    private record Removal(Runnable action, @Nullable Path directory, CompletableFuture<?> due) {}
 
     private final Executor background;
     private final FaultHandler faults;
@@ -43,11 +48,16 @@ final class LogRemovals {
         this.faults = faults;
     }
 
-    void add(TopicPartition partition, @Nullable Path directory, Runnable removal) {
+    void add(TopicPartition partition, @Nullable Path directory, CompletableFuture<?> due, Runnable removal) {
         synchronized (this) {
-            pending.put(partition, new Removal(removal, directory));
+            pending.put(partition, new Removal(removal, directory, due));
         }
-        drain();
+        var _ = due.whenComplete((_, _) -> {
+            // Only the action cancels it, and must not start itself again.
+            if (!due.isCancelled()) {
+                drain();
+            }
+        });
     }
 
     /// Removals in these directories wait, in their order, since one that hangs would hold up all others.
@@ -71,7 +81,7 @@ final class LogRemovals {
     }
 
     private boolean isBlocked(@Nullable Removal removal) {
-        return removal instanceof Removal(Runnable _, Path directory)
+        return removal instanceof Removal(Runnable _, Path directory, CompletableFuture<?> _)
                 && directory != null
                 && blocked.contains(directory);
     }
@@ -170,9 +180,9 @@ final class LogRemovals {
     }
 
     private synchronized @Nullable TopicPartition next() {
-        for (TopicPartition partition : pending.keySet()) {
-            if (!isBlocked(partition)) {
-                return partition;
+        for (Map.Entry<TopicPartition, Removal> it : pending.entrySet()) {
+            if (it.getValue().due().isDone() && !isBlocked(it.getValue())) {
+                return it.getKey();
             }
         }
         draining = false;

@@ -120,8 +120,8 @@ public final class Partition {
     /// The last leader epoch in which this replica or its leader found no later pieces in the store, or -1.
     volatile int tierCheckedEpoch = -1;
 
-    /// Whether this broker has found an object of the tier missing or corrupt, and has not seen its repair.
-    volatile boolean tierIncomplete;
+    /// While this replica leads and is being removed. Written inside the mailbox.
+    volatile @Nullable TierHandover handover;
 
     /// Owned by the mailbox: the last leader epoch in which this replica followed outside the ISR.
     int outOfSyncEpoch = -1;
@@ -287,6 +287,7 @@ public final class Partition {
         settings = topicSettings;
         soleReplica = registration.replicas().size() == 1;
         countedReplicas = registration.placed().countedReplicas(registration.replicas(), registration.addingReplicas());
+        tier().onLeading(registration);
         flushes.flushIfDue();
         long now = services.time().nanoseconds();
         if (role instanceof Role.Leader(LeaderState state, int epoch, int leader)
@@ -404,6 +405,7 @@ public final class Partition {
     /// Inside the mailbox.
     private void follow(int leaderEpoch, int leader, Errors reason) {
         deferredElection = null;
+        tier().endHandover();
         followerAppends.beginFollowing(leaderEpoch, leader);
         role = new Role.Follower(leaderEpoch, leader);
         if (!leadership.hasEnded()) {

@@ -36,10 +36,11 @@ public final class PartitionChangesPublisher implements MetadataPublisher {
         LocalReplicaChanges changes = delta.topicsDelta().localChanges(registry.localId());
         boolean mayDelete = !newImage.isRecoveryUnfinished() && !delta.crossesRecovery();
         for (TopicIdPartition gone : changes.deleted()) {
-            if (mayDelete && isUnneeded(gone, delta.base(), newImage)) {
-                registry.delete(gone.topicPartition());
-            } else {
+            if (!mayDelete || !isUnneeded(gone, delta.base(), newImage)) {
                 registry.setAside(gone.topicPartition());
+            } else if (!(registry.get(gone.topicPartition()) instanceof HostedPartition.Online(Partition it)
+                    && registry.deleteOnceInTier(it.log(), newImage))) {
+                registry.delete(gone.topicPartition());
             }
         }
         Map<String, TopicSettings> ofTopic = new HashMap<>();
@@ -75,7 +76,6 @@ public final class PartitionChangesPublisher implements MetadataPublisher {
         Partition replica =
                 registry.get(gone.topicPartition()) instanceof HostedPartition.Online(Partition it) ? it : null;
         return RemovedReplicas.areRedundant(now, remaining)
-                && !(replica != null && replica.tier().mayHaveOnlyCopy())
                 && (RemovedReplicas.wasInSync(
                                 registry.localId(),
                                 before.topics().partition(gone.topicId(), gone.partition()),

@@ -108,8 +108,10 @@ final class PartitionReads {
         }
         try {
             if (partition.settings().tier().enabled() && partition.tier().hasMovedFor(fetch)) {
-                return new PartitionRead.Failed(
-                        Errors.OFFSET_MOVED_TO_TIERED_STORAGE, now.leaderId(), now.leaderEpoch());
+                Errors error = partition.tier().delaysRestartOf(fetch.brokerId())
+                        ? Errors.REPLICA_NOT_AVAILABLE
+                        : Errors.OFFSET_MOVED_TO_TIERED_STORAGE;
+                return new PartitionRead.Failed(error, now.leaderId(), now.leaderEpoch());
             }
             PartitionRead parted = checkPosition(fetch.offset(), fetch.lastFetchedEpoch(), log.view());
             if (parted != null) {

@@ -16,6 +16,7 @@ import io.moldau.log.dir.LogDirs;
 import io.moldau.log.dir.TrashNames;
 import io.moldau.log.storage.StorageException;
 import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.TierPointer;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.wire.record.RecordBatch;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -455,6 +457,34 @@ public final class PartitionRegistry implements AutoCloseable {
         }
     }
 
+    /// As [#delete] for a log whose replica has moved away, but only once the store is known to have its uploaded
+    /// records. It is set aside if that cannot be checked, or its name is needed before. It need not be open.
+    ///
+    /// @return false, and nothing is done, if the partition has no records in a tier
+    public boolean deleteOnceInTier(PartitionLog log, MetadataImage now) {
+        TopicPartition partition = log.topicPartition();
+        if (now.liveOrTrashed(log.topicId(), partition.partition()) == null
+                || !(now.tiers().pointers(log.topicId()).get(partition.partition()) instanceof TierPointer tier
+                        && tier.hasRecords())) {
+            return false;
+        }
+        CompletableFuture<?> check = services.remote().get() instanceof RemoteLog remote
+                ? remote.checkMovedLog(log, now)
+                : CompletableFuture.failedFuture(new IllegalStateException("this broker has no store"));
+        Consumer<TopicPartition> files = _ -> {
+            check.cancel(false);
+            if (check.isCompletedExceptionally()) {
+                logs.setAside(partition);
+            } else {
+                logs.delete(partition);
+            }
+        };
+        if (!remove(partition, files, check)) {
+            removals.add(partition, log.logDir(), check, () -> removeFiles(partition, files));
+        }
+        return true;
+    }
+
     /// As [#delete], but the files are kept as a stray log.
     void setAside(TopicPartition partition) {
         if (!remove(partition, logs::setAside)) {
@@ -513,12 +543,16 @@ public final class PartitionRegistry implements AutoCloseable {
 
     /// @return whether the replica was online, so that `files` is called
     private boolean remove(TopicPartition partition, Consumer<TopicPartition> files) {
+        return remove(partition, files, LogRemovals.AT_ONCE);
+    }
+
+    private boolean remove(TopicPartition partition, Consumer<TopicPartition> files, CompletableFuture<?> due) {
         followed.remove(partition);
         openRetries.remove(partition);
         HostedPartition gone = hosted.remove(partition);
         if (gone instanceof HostedPartition.Online(Partition it)) {
             it.retire(Errors.NOT_LEADER_OR_FOLLOWER);
-            addRemoval(partition, () -> {
+            removals.add(partition, directoryOf(partition), due, () -> {
                 // An event loop that is still inside with earlier appends must not find the log locked for an fsync.
                 var _ = it.whilePaused(() -> Boolean.TRUE);
                 removeFiles(partition, files);
@@ -527,13 +561,17 @@ public final class PartitionRegistry implements AutoCloseable {
         return gone instanceof HostedPartition.Online;
     }
 
-    /// @param name of a log, or of one that is in the trash or on its way there
     private void addRemoval(TopicPartition name, Runnable removal) {
+        removals.add(name, directoryOf(name), LogRemovals.AT_ONCE, removal);
+    }
+
+    /// @param name of a log, or of one that is in the trash or on its way there
+    private @Nullable Path directoryOf(TopicPartition name) {
         PartitionLog log = logs.get(trashing.getOrDefault(name, name));
         if (log == null && TrashNames.topicId(name.topic()) instanceof Uuid topicId) {
             log = logs.trash().get(topicId, name.partition());
         }
-        removals.add(name, log == null ? null : log.logDir(), removal);
+        return log == null ? null : log.logDir();
     }
 
     private static void removeFiles(TopicPartition partition, Consumer<TopicPartition> files) {

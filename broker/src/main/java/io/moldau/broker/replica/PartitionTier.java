@@ -13,6 +13,7 @@ import io.moldau.metadata.image.TierPointer;
 import io.moldau.metadata.partition.EpochGenerations;
 import io.moldau.metadata.partition.PartitionRegistration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -125,6 +126,32 @@ public record PartitionTier(Partition partition) {
                 && fetch.lastFetchedEpoch() < partition.log().epochForOffset(localStart);
     }
 
+    /// Inside the mailbox.
+    void onLeading(PartitionRegistration registration) {
+        if (registration.removingReplicas().contains(partition.services.localId())) {
+            TierHandover handover = Objects.requireNonNullElseGet(partition.handover, TierHandover::new);
+            handover.update(registration);
+            partition.handover = handover;
+        } else {
+            endHandover();
+        }
+    }
+
+    /// Inside the mailbox.
+    void endHandover() {
+        if (partition.handover instanceof TierHandover handover) {
+            partition.handover = null;
+            handover.end();
+        }
+    }
+
+    /// Whether a follower for which the log [has moved][#hasMovedFor] has to wait for the [TierHandover].
+    boolean delaysRestartOf(int followerId) {
+        return partition.handover instanceof TierHandover handover
+                && partition.services.remote().get() instanceof RemoteLog remote
+                && handover.delays(followerId, () -> remote.checkMovedLog(partition.log(), null));
+    }
+
     /// Whether the record is corrupt here, and no replica could repair it.
     private boolean isLostLocally(long offset) {
         return partition.log().damages().stream().anyMatch(it -> it.hopeless() && it.holds(offset));
@@ -136,20 +163,6 @@ public record PartitionTier(Partition partition) {
         return !damages.isEmpty()
                 && offset < pointer().endOffset()
                 && damages.stream().anyMatch(it -> it.holds(offset));
-    }
-
-    public void setIncomplete(boolean incomplete) {
-        partition.tierIncomplete = incomplete;
-    }
-
-    /// Whether the other replicas may have started at the tier's end, with no evidence that the store has what they
-    /// skipped. A corrupt batch sends them there without the check that precedes the deletion of a local segment.
-    boolean mayHaveOnlyCopy() {
-        TierPointer tier = pointer();
-        return tier.hasRecords()
-                && (partition.tierIncomplete
-                        || partition.log().damages().stream()
-                                .anyMatch(it -> it.ofRecords() && it.fromOffset() < tier.endOffset()));
     }
 
     /// Whether the local log lacks the tier's last record, or has another one there, as after an unclean election.

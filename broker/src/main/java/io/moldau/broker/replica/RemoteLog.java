@@ -1,7 +1,9 @@
 package io.moldau.broker.replica;
 
 import io.moldau.log.AbortedTransaction;
+import io.moldau.log.PartitionLog;
 import io.moldau.log.TimestampAndOffset;
+import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TierPointer;
 import io.moldau.wire.protocol.BufferRecords;
 import java.nio.ByteBuffer;
@@ -39,6 +41,12 @@ public interface RemoteLog {
 
     /// Commits a log start offset, with retries while the replica leads in that epoch. Never waits.
     void deleteBefore(Partition partition, int leaderEpoch, long offset);
+
+    /// Completes once the store is known to have the log's uploaded records, and fails if the log cannot be read. It
+    /// retries and raises a hazard until then, or until it is cancelled.
+    ///
+    /// @param image if it is still being published
+    CompletableFuture<Void> checkMovedLog(PartitionLog log, @Nullable MetadataImage image);
 
     /// What the store knows of the tier's end.
     ///

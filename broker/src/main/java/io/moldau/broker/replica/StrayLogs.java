@@ -38,6 +38,7 @@ public final class StrayLogs implements MetadataPublisher {
     private final int localId;
     private final LogDirs logs;
     private final BiPredicate<Path, MetadataImage> metadataIsNewer;
+    private final BiPredicate<PartitionLog, MetadataImage> deletesLater;
     private boolean looked;
     private Set<TopicPartition> unlooked = Set.of();
 
@@ -54,6 +55,16 @@ public final class StrayLogs implements MetadataPublisher {
 
     /// The same, judged by the metadata that has arrived.
     public StrayLogs(int localId, LogDirs logs, BiPredicate<Path, MetadataImage> metadataIsNewer) {
+        this(localId, logs, metadataIsNewer, (_, _) -> false);
+    }
+
+    /// @param deletesLater as [PartitionRegistry#deleteOnceInTier]
+    public StrayLogs(
+            int localId,
+            LogDirs logs,
+            BiPredicate<Path, MetadataImage> metadataIsNewer,
+            BiPredicate<PartitionLog, MetadataImage> deletesLater) {
+        this.deletesLater = deletesLater;
         this.localId = localId;
         this.logs = logs;
         this.metadataIsNewer = metadataIsNewer;
@@ -100,7 +111,7 @@ public final class StrayLogs implements MetadataPublisher {
             try {
                 if (keep) {
                     logs.setAside(log.topicPartition());
-                } else {
+                } else if (!deletesLater.test(log, newImage)) {
                     logs.delete(log.topicPartition());
                 }
             } catch (StorageException | ApiException e) {

@@ -9,11 +9,9 @@ final class FailedSteps {
 
     private volatile int count;
     private volatile String lastCause = "";
-    private volatile boolean foundLoss;
 
     void add(Exception failure) {
         lastCause = describe(failure);
-        foundLoss = foundLoss || (failure instanceof StoreException store && TierLeader.isLoss(store));
         count = Math.min(count + 1, STALLED_AT);
     }
 
@@ -30,12 +28,6 @@ final class FailedSteps {
 
     void reset() {
         count = 0;
-        foundLoss = false;
-    }
-
-    /// Whether one of them has found an object missing or corrupt.
-    boolean foundLoss() {
-        return foundLoss;
     }
 
     boolean isStalled() {

@@ -59,14 +59,6 @@ final class TierLeaders {
         for (Partition partition : tiered) {
             TierLeader leader = leaders.get(partition);
             FailedSteps replica = failuresOf(partition);
-            String corruptRead = tiers.corruptReads.causeIn(() -> tiers.prefix(partition));
-            boolean foundLoss = replica.foundLoss()
-                    || corruptRead != null
-                    || (leader != null && (leader.missingObject != null || leader.failedSteps.foundLoss()));
-            // Only a leader lists the store, so a former one keeps what it has found.
-            if (foundLoss || leader != null) {
-                partition.tier().setIncomplete(foundLoss);
-            }
             if (replica.isStalled() && partition.tier().isElectionDeferred()) {
                 stalled.add(partition.topicPartition() + " is offline: " + replica.lastCause());
             } else if (partition.tier().isElectionBlocked()) {
@@ -78,8 +70,8 @@ final class TierLeaders {
                 stalled.add(partition.topicPartition() + " keeps its local segments: " + replica.lastCause());
             } else if (leader != null && leader.missingObject instanceof String missing) {
                 stalled.add(partition.topicPartition() + " has unreadable records: " + missing);
-            } else if (corruptRead != null) {
-                stalled.add(partition.topicPartition() + " blocks a consumer or a new replica: " + corruptRead
+            } else if (tiers.corruptReads.causeIn(() -> tiers.prefix(partition)) instanceof String cause) {
+                stalled.add(partition.topicPartition() + " blocks a consumer or a new replica: " + cause
                         + " Restore that object. If the leader still has those records, move the object out of the"
                         + " store instead, and it is uploaded again; if a follower has them, make it the leader first."
                         + " As a last resort, move consumers past its records, or give them up with DeleteRecords.");

@@ -1,6 +1,7 @@
 package io.moldau.broker.component.tier;
 
 import io.moldau.broker.component.tier.TierManifest.Piece;
+import io.moldau.log.piece.PieceIndex;
 import io.moldau.log.piece.Pieces;
 import io.moldau.log.store.ObjectStore;
 import io.moldau.log.store.StoreException;
@@ -10,7 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Checks that the store has what a committed pointer leads to. The marker does not show that: `moldau store adopt`
@@ -25,21 +26,25 @@ record TierObjects(ObjectStore objects, String prefix, TierPointer tier) {
 
     /// Reads the manifest, and the index and last byte of each piece with records from `from` to `to`.
     ///
-    /// @param verified receives the end of each piece that the store has, in order
-    void verify(long from, long to, LongConsumer verified) throws StoreException {
+    /// @param readsRecords whether it also downloads the pieces, and verifies their checksums
+    /// @param verified receives the end of each piece that the store has, in order; false ends the check
+    void verify(long from, long to, boolean readsRecords, LongPredicate verified) throws StoreException {
         long end = tier.endOffset();
         boolean isPiece = false;
         try {
             for (Piece piece : piecesFrom(TierManifest.of(objects, prefix, tier), from)) {
                 end = piece.endOffset();
                 isPiece = true;
-                Pieces.index(objects, prefix + piece.name());
-                if (piece.sizeInBytes() > 0) {
+                PieceIndex index = Pieces.index(objects, prefix + piece.name());
+                if (readsRecords) {
+                    for (PieceIndex.Chunk chunk : index.chunks()) {
+                        Pieces.read(objects, prefix + piece.name(), chunk, ByteBuffer.allocate(chunk.size()));
+                    }
+                } else if (piece.sizeInBytes() > 0) {
                     String key = Pieces.recordsKey(prefix + piece.name());
                     objects.get(key, piece.sizeInBytes() - 1, ByteBuffer.allocate(1));
                 }
-                verified.accept(end);
-                if (end >= to) {
+                if (!verified.test(end) || end >= to) {
                     return;
                 }
             }

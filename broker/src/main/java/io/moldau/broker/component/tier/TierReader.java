@@ -11,12 +11,14 @@ import io.moldau.common.memory.MemoryShare;
 import io.moldau.common.time.Time;
 import io.moldau.log.AbortedTransaction;
 import io.moldau.log.BatchReader;
+import io.moldau.log.PartitionLog;
 import io.moldau.log.TimestampAndOffset;
 import io.moldau.log.piece.PieceIndex;
 import io.moldau.log.piece.PieceIndex.Chunk;
 import io.moldau.log.piece.Pieces;
 import io.moldau.log.store.ObjectStore;
 import io.moldau.log.store.StoreException;
+import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TierPointer;
 import io.moldau.wire.protocol.BufferRecords;
 import io.moldau.wire.protocol.HeapRecords;
@@ -352,6 +354,11 @@ public final class TierReader implements RemoteLog {
     @Override
     public void deleteBefore(Partition partition, int leaderEpoch, long offset) {
         tiers.deleteBefore(partition, leaderEpoch, offset);
+    }
+
+    @Override
+    public CompletableFuture<Void> checkMovedLog(PartitionLog log, @Nullable MetadataImage image) {
+        return tiers.checkMovedLog(log, image, threads);
     }
 
     @Override

@@ -4,9 +4,11 @@ import io.moldau.broker.component.NodeContext;
 import io.moldau.broker.replica.Partition;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
+import io.moldau.log.PartitionLog;
 import io.moldau.log.store.ObjectStore;
 import io.moldau.log.store.StoreException;
 import io.moldau.metadata.controller.op.CommitTier;
+import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TierPointer;
 import io.moldau.metadata.message.CommitTierRequest;
 import io.moldau.metadata.record.MetadataRecords;
@@ -15,9 +17,11 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +53,10 @@ public final class TierStore {
 
     ObjectStore objects() {
         return objects;
+    }
+
+    CompletableFuture<Void> checkMovedLog(PartitionLog log, @Nullable MetadataImage image, Executor threads) {
+        return new MovedLogCheck(node, this, threads, log, image == null ? node.image() : image).start();
     }
 
     String prefix(Partition partition) {

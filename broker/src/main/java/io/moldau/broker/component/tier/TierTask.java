@@ -329,7 +329,14 @@ final class TierTask implements Task {
         var stored = new TierObjects(tiers.objects(), tiers.prefix(partition), tier);
         try {
             if (verified.get() < to) {
-                stored.verify(verified.get(), to, verified::set);
+                stored.verify(
+                        verified.get(),
+                        to,
+                        /* readsRecords= */ false,
+                        end -> {
+                            verified.set(end);
+                            return true;
+                        });
             }
         } catch (StoreException e) {
             failed(partition, e);

@@ -1,0 +1,119 @@
+package io.moldau.broker.component.tier;
+
+import io.moldau.broker.component.NodeContext;
+import io.moldau.broker.config.TieredStorageKeys;
+import io.moldau.common.ApiException;
+import io.moldau.common.hazard.Hazard;
+import io.moldau.log.LogView;
+import io.moldau.log.PartitionLog;
+import io.moldau.log.storage.StorageException;
+import io.moldau.log.store.StoreException;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.TierPointer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Checks that the store has the uploaded records of a log that is leaving this broker. New replicas can start at the
+/// tier's end, so this log may be their only other copy. It retries until it passes or is cancelled. One attempt runs
+/// at a time.
+final class MovedLogCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(MovedLogCheck.class);
+
+    private final NodeContext node;
+    private final TierStore tiers;
+    private final Executor threads;
+    private final PartitionLog log;
+    private final CompletableFuture<Void> passed = new CompletableFuture<>();
+    private final FailedSteps failures = new FailedSteps();
+
+    /// The node's image is older while the metadata that moves the replica is being published.
+    private MetadataImage image;
+
+    private long verifiedEnd;
+
+    MovedLogCheck(NodeContext node, TierStore tiers, Executor threads, PartitionLog log, MetadataImage image) {
+        this.node = node;
+        this.tiers = tiers;
+        this.threads = threads;
+        this.log = log;
+        this.image = image;
+    }
+
+    CompletableFuture<Void> start() {
+        var _ = passed.whenComplete((_, _) -> report());
+        submit();
+        return passed;
+    }
+
+    private void submit() {
+        try {
+            threads.execute(this::attempt);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("The node is stopping, and its next start checks the log again", e);
+        }
+    }
+
+    private void attempt() {
+        if (passed.isDone()) {
+            return;
+        }
+        try {
+            verify();
+            passed.complete(null);
+        } catch (StoreException e) {
+            tiers.taskErrors.increment();
+            LOG.warn("The move of a log waits for its tier partition={}: {}", log.topicPartition(), e.getMessage());
+            failures.add(e);
+            report();
+            long intervalMs =
+                    Math.min(node.config().get(TieredStorageKeys.TASK_INTERVAL_MS), TimeUnit.DAYS.toMillis(1));
+            node.timer().schedule(node.time().nanoseconds() + TimeUnit.MILLISECONDS.toNanos(intervalMs), this::submit);
+        } catch (ApiException | StorageException e) {
+            LOG.warn("A log cannot be compared with its tier partition={}: {}", log.topicPartition(), e.getMessage());
+            passed.completeExceptionally(e);
+        }
+    }
+
+    private void verify() throws StoreException {
+        MetadataImage published = node.image();
+        image = published.offset() > image.offset() ? published : image;
+        int index = log.topicPartition().partition();
+        TierPointer tier = image.tiers().pointers(log.topicId()).get(index);
+        if (tier == null || !tier.hasRecords()) {
+            return;
+        }
+        LogView view = log.view();
+        long from = Math.max(verifiedEnd, Math.max(tier.startOffset(), view.localLogStartOffset()));
+        long to = Math.min(tier.endOffset(), view.logEndOffset());
+        // A corrupt batch makes new replicas skip records that local retention would have kept, possibly for good.
+        boolean readsRecords = log.damages().stream().anyMatch(it -> it.ofRecords() && it.fromOffset() < to);
+        String prefix = TierNames.partition(image.tiers().storeId(), log.topicId(), index);
+        if (from < to) {
+            new TierObjects(tiers.objects(), prefix, tier).verify(from, to, readsRecords, end -> {
+                verifiedEnd = end;
+                return !passed.isDone();
+            });
+        }
+    }
+
+    private synchronized void report() {
+        String subject = log.directory().toString();
+        if (passed.isDone()) {
+            node.hazards().clear(Hazard.TIER_STALLED, subject);
+        } else if (failures.isStalled()) {
+            node.hazards()
+                    .raise(
+                            Hazard.TIER_STALLED,
+                            subject,
+                            "The move of " + log.topicPartition() + " off this broker waits, because " + subject
+                                    + " may have the only intact copy of records. Keep this disk. "
+                                    + failures.lastCause()
+                                    + " A leader that has the records uploads a corrupt object again once you move it"
+                                    + " out of the store.");
+        }
+    }
+}
