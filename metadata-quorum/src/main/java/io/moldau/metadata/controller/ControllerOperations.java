@@ -325,7 +325,7 @@ public final class ControllerOperations {
 
     private static ControllerOperation<CreatePartitionsRequestData, CreatePartitionsResponseData> createPartitions(
             ControllerParts p) {
-        var create = new CreatePartitions(new StripedReplicaPlacer(), p.random());
+        var create = new CreatePartitions(p.settings(), new StripedReplicaPlacer(), p.random());
         return (image, context, request) -> ManualPlacements.mark(
                 image,
                 request,

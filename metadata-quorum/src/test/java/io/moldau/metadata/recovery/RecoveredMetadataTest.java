@@ -106,6 +106,36 @@ class RecoveredMetadataTest {
         assertThat(addPartition("orders")).isEqualTo(Errors.NONE);
     }
 
+    @Test
+    void partitionsAreNotAddedWhileTheGroupCoordinatorsCannotWrite() {
+        Id other = MetadataRecords.id(new Uuid(8, 8));
+        image = recover(source(
+                Kind.CONTROLLER,
+                apply(
+                        TestImages.withBrokers(3),
+                        level(2),
+                        topic("__consumer_offsets", TOPIC),
+                        MetadataRecords.of(PartitionRecord.newBuilder()
+                                .setTopicId(TOPIC)
+                                .addAllReplicas(List.of(0, 1))
+                                .addIsr(0)
+                                .build()),
+                        MetadataRecords.of(ConfigRecord.newBuilder()
+                                .setResourceType(ConfigResource.Type.TOPIC.code())
+                                .setResourceName("__consumer_offsets")
+                                .setName("min.insync.replicas")
+                                .setValue("2")
+                                .build()),
+                        topic("orders", other),
+                        soleReplica(other))));
+
+        report(0, 10);
+        report(1, 10);
+
+        assertThat(partition().hasLeader()).isTrue();
+        assertThat(addPartition("orders")).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
+    }
+
     private static MetadataRecord topic(String name, Id id) {
         return MetadataRecords.of(
                 TopicRecord.newBuilder().setName(name).setTopicId(id).build());

@@ -3,9 +3,11 @@ package io.moldau.metadata.controller.op;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.metadata.controller.ControllerResult;
+import io.moldau.metadata.controller.ControllerSettings;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.metadata.partition.PartitionRules;
 import io.moldau.metadata.partition.ReplicaPlacer;
 import io.moldau.metadata.quota.MutationQuota;
 import io.moldau.metadata.record.Id;
@@ -31,10 +33,16 @@ public final class CreatePartitions {
 
     private static final String OFFSETS_TOPIC = "__consumer_offsets";
 
+    private final ControllerSettings settings;
     private final ReplicaPlacer placer;
     private final RandomGenerator random;
 
     public CreatePartitions(ReplicaPlacer placer, RandomGenerator random) {
+        this(ControllerSettings.DEFAULTS, placer, random);
+    }
+
+    public CreatePartitions(ControllerSettings settings, ReplicaPlacer placer, RandomGenerator random) {
+        this.settings = settings;
         this.placer = placer;
         this.random = random;
     }
@@ -107,7 +115,7 @@ public final class CreatePartitions {
             throw new ApiException(
                     Errors.COORDINATOR_NOT_AVAILABLE,
                     "After the recovery of the quorum, partitions can be added once all partitions of " + OFFSETS_TOPIC
-                            + " have a leader. Until then, consumers could skip records because of the offsets of a"
+                            + " accept writes. Until then, consumers could skip records because of the offsets of a"
                             + " lost partition. Start the brokers that are down.");
         }
         if (added > CreateTopics.MAX_PARTITIONS) {
@@ -127,11 +135,16 @@ public final class CreatePartitions {
         }
     }
 
-    /// A group coordinator deletes the offsets of partitions that do not exist when it is elected.
-    private static boolean mayKeepOffsetsOfLostPartitions(MetadataImage image) {
-        return image.isRecoveryUnfinished()
-                && image.topics().topic(OFFSETS_TOPIC) instanceof TopicImage offsets
-                && !offsets.partitions().values().stream().allMatch(PartitionRegistration::hasLeader);
+    /// A group coordinator deletes the offsets of partitions that do not exist as soon as it can write.
+    private boolean mayKeepOffsetsOfLostPartitions(MetadataImage image) {
+        if (!image.isRecoveryUnfinished() || !(image.topics().topic(OFFSETS_TOPIC) instanceof TopicImage offsets)) {
+            return false;
+        }
+        PartitionRules rules = new TopicRules(image, settings).of(OFFSETS_TOPIC);
+        return offsets.partitions().values().stream()
+                .anyMatch(it -> !it.hasLeader()
+                        || it.isr().size()
+                                < rules.minIsr(it.placed().countedReplicas(it.replicas(), it.addingReplicas())));
     }
 
     private List<List<Integer>> placements(
