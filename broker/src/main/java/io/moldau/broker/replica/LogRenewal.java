@@ -253,6 +253,11 @@ public final class LogRenewal {
         return log.isOutdated() || log.refusal() != null;
     }
 
+    /// Its rename would hold up the metadata loader.
+    private boolean isStalled(PartitionLog log) {
+        return logs.stalled().contains(log.logDir());
+    }
+
     private void giveUp(PartitionLog log) {
         givenUp.put(log.topicPartition(), log);
         assignments.lostLog(log.topicPartition());
@@ -287,7 +292,7 @@ public final class LogRenewal {
             }
             case WAIT -> {}
             case BEGIN_AGAIN -> {
-                if (mayBegin && hasSpaceForCopy(log, budgets)) {
+                if (mayBegin && !isStalled(log) && hasSpaceForCopy(log, budgets)) {
                     admitted.add(log);
                 }
             }
@@ -334,7 +339,7 @@ public final class LogRenewal {
     /// On the metadata loader's thread, so that nothing changes meanwhile.
     private boolean beginAgain(PartitionLog log) {
         TopicPartition partition = log.topicPartition();
-        if (logs.get(partition) != log || !isUnusable(log) || step(partition) != Step.BEGIN_AGAIN) {
+        if (logs.get(partition) != log || !isUnusable(log) || isStalled(log) || step(partition) != Step.BEGIN_AGAIN) {
             return false;
         }
         LOG.warn(

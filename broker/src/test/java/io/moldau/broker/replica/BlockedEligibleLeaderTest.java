@@ -6,6 +6,7 @@ import io.moldau.common.FaultHandler;
 import io.moldau.common.Uuid;
 import io.moldau.common.hazard.Hazards;
 import io.moldau.common.time.HashedWheelTimer;
+import io.moldau.log.PartitionLog;
 import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.scrub.LogScrub;
 import io.moldau.log.scrub.SoundRecords;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -95,6 +97,33 @@ class BlockedEligibleLeaderTest {
         runForSeconds(40);
 
         assertThat(reportedDirectories).isEmpty();
+    }
+
+    @Test
+    void itsLogIsNotSetAsideWhileItsDiskHangs() {
+        register(false);
+        runForSeconds(62);
+        PartitionLog corrupt = local.log();
+        local.logs.setStalled(Set.of(corrupt.logDir()));
+        local.publish(new PartitionRegistration(
+                List.of(1, 2),
+                List.of(PartitionRegistration.LOST, Uuid.ZERO),
+                List.of(2),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                2,
+                LeaderRecoveryState.RECOVERED,
+                2,
+                2));
+
+        runForSeconds(2);
+        assertThat(local.logs.get(LocalReplicas.PARTITION)).isSameAs(corrupt);
+
+        local.logs.setStalled(Set.of());
+        runForSeconds(2);
+        assertThat(local.logs.get(LocalReplicas.PARTITION)).isNotSameAs(corrupt);
     }
 
     private void register(boolean fenced) {
