@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// to any task while their disk hangs.
 public final class Mailbox {
 
-    /// A task that appends to the log.
+    /// A task that appends to the log, or changes its role or settings.
     interface Write extends Runnable {
         /// The disk hangs. Called repeatedly and from any thread: before, while or just after the task runs.
         default void onBlocked() {}
@@ -28,6 +28,7 @@ public final class Mailbox {
     private static final int WRITER_TURN = 32;
 
     private final AtomicBoolean inside = new AtomicBoolean();
+    private final AtomicBoolean hasChange = new AtomicBoolean();
     private final Queue<Runnable> left = new ConcurrentLinkedQueue<>();
     private final FaultHandler faults;
     private final @Nullable Supplier<DirectoryWriters> writers;
@@ -85,15 +86,28 @@ public final class Mailbox {
         }
     }
 
-    /// As [#submit], but with writers the task runs on their [DirectoryChanges]. Only for the metadata loader.
-    void change(Runnable task) {
+    /// As [#write], for the metadata loader, which can wait for it with [DirectoryChanges]. The mailbox stays free
+    /// until then, so that a request does not wait for the changes of other partitions.
+    void change(Write task) {
         if (writers == null || isBlocked()) {
-            submit(task);
+            write(task);
             return;
         }
         left.add(task);
-        if (inside.compareAndSet(false, true)) {
-            writers.get().changes.execute(this::exit);
+        if (hasChange.compareAndSet(false, true)) {
+            writers.get().changes.execute(() -> {
+                hasChange.set(false);
+                if (inside.compareAndSet(false, true)) {
+                    exit(true);
+                }
+            });
+        }
+    }
+
+    /// Passes a [#change] on to the writers, in case it waits behind one that hangs. Any thread.
+    void resumeChange() {
+        if (hasChange.get() && inside.compareAndSet(false, true)) {
+            exit();
         }
     }
 

@@ -52,6 +52,7 @@ public final class PartitionChangesPublisher implements MetadataPublisher {
                 changes.followers().entrySet()) {
             registry.becomeFollower(it.getKey(), it.getValue(), settingsOf(it.getKey(), newImage, ofTopic));
         }
+        registry.awaitChanges();
         if (!delta.clusterDelta().isEmpty()) {
             registry.checkFollowers();
         }
@@ -61,8 +62,8 @@ public final class PartitionChangesPublisher implements MetadataPublisher {
         }
         if (!changed.isEmpty()) {
             registry.updateSettings(changed);
+            registry.awaitChanges();
         }
-        registry.awaitChanges();
         if (!changes.deleted().isEmpty()) {
             registry.awaitRemovals();
         }

@@ -165,7 +165,9 @@ public final class PartitionRegistry implements AutoCloseable {
     public void setStalled(Set<Path> stalled, Set<Path> blocked) {
         services.writers().forEach((directory, writers) -> writers.setBlocked(blocked.contains(directory)));
         removals.setBlocked(stalled);
-        for (Partition partition : blocked.isEmpty() ? List.<Partition>of() : onlinePartitions()) {
+        for (Partition partition : stalled.isEmpty() ? List.<Partition>of() : onlinePartitions()) {
+            // A former leader that keeps its role would give consumers no records and no error.
+            partition.mailbox.resumeChange();
             if (partition.mailbox.isBlocked()) {
                 partition.mailbox.notifyBlocked();
                 // A response that waits for followers holds up its connection. Coordinators have their own timeouts.

@@ -75,21 +75,47 @@ class MailboxTest {
     }
 
     @Test
-    void aChangeRunsOnItsOwnThreadAndKeepsItsPlace() {
+    void changesRunInOrderOnTheirOwnThread() {
         var ran = new ArrayList<String>();
         var thread = new ArrayDeque<Runnable>();
         var writers = new DirectoryWriters(Runnable::run, thread::add);
         var ofDisk = new Mailbox(faults, () -> writers);
 
         ofDisk.change(() -> ran.add("election"));
-        ofDisk.write(() -> ran.add("write"));
         ofDisk.change(() -> ran.add("setting"));
         writers.changes.awaitProgress();
         assertThat(ran).isEmpty();
 
         thread.remove().run();
-        assertThat(ran).containsExactly("election", "write", "setting");
+        assertThat(ran).containsExactly("election", "setting");
         assertThat(thread).isEmpty();
+    }
+
+    @Test
+    void aRequestDoesNotWaitForTheChangesOfOtherPartitions() {
+        var ran = new ArrayList<String>();
+        var pool = new ArrayDeque<Runnable>();
+        var writers = new DirectoryWriters(pool::add, _ -> {});
+        var ofDisk = new Mailbox(faults, () -> writers);
+
+        ofDisk.change(() -> ran.add("election"));
+        ofDisk.write(() -> ran.add("write"));
+        assertThat(ran).as("on the event loop").isEmpty();
+
+        pool.remove().run();
+        assertThat(ran).containsExactly("election", "write");
+    }
+
+    @Test
+    void aChangeBehindOneThatHangsIsResumedOnAWriter() {
+        var ran = new ArrayList<String>();
+        var writers = new DirectoryWriters(Runnable::run, _ -> {});
+        var ofDisk = new Mailbox(faults, () -> writers);
+        ofDisk.change(() -> ran.add("resignation"));
+
+        ofDisk.resumeChange();
+
+        assertThat(ran).containsExactly("resignation");
     }
 
     @Test
