@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
@@ -37,11 +38,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -68,6 +72,7 @@ class StalledDiskTest {
     private volatile CountDownLatch gate = new CountDownLatch(0);
     private volatile String hangingCall = "write";
     private volatile String hangingSuffix = "";
+    private volatile String hangingThread = "";
     private final AtomicLong scrubReads = new AtomicLong();
     private long scrubIntervalMs = TimeUnit.DAYS.toMillis(7);
 
@@ -215,9 +220,7 @@ class StalledDiskTest {
             send(producer, "followed", 0).get();
             // So that the follower's mailbox is idle.
             Await.until("the high watermark", () -> log(cluster, "followed").highWatermark() == 1);
-            hangingCall = "write";
-            gate = new CountDownLatch(1);
-            Thread roll = Thread.ofPlatform().name("roll").start(log(cluster, "followed")::roll);
+            Thread roll = startRollThatHangs(log(cluster, "followed"));
             try {
                 Await.until("a roll that hangs", () -> waitingThreads.contains("roll"));
                 if (change.equals("election")) {
@@ -272,6 +275,62 @@ class StalledDiskTest {
                         .isEqualTo(undeletes ? 1 : 0);
             }
         }
+    }
+
+    @Test
+    void aTransactionalOffsetCommitWaitsForALockedLogOnAWriter() throws Exception {
+        String name = "__consumer_offsets";
+        var offsets = Map.of(new org.apache.kafka.common.TopicPartition("led", 1), new OffsetAndMetadata(0));
+        try (var cluster = start();
+                var admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
+                var producer = new KafkaProducer<>(
+                        Map.<String, Object>of(
+                                "bootstrap.servers", cluster.bootstrapServers(), "transactional.id", "t"),
+                        new StringSerializer(),
+                        new StringSerializer())) {
+            cluster.node(2).logDirs().prefer(new TopicPartition(name, 0), data.resolve("sick"));
+            var topic = new NewTopic(name, Map.of(0, List.of(2))).configs(Map.of("cleanup.policy", "compact"));
+            admin.createTopics(List.of(topic)).all().get();
+            admin.alterConsumerGroupOffsets("group", offsets).all().get();
+            producer.initTransactions();
+            producer.beginTransaction();
+            Thread roll = startRollThatHangs(log(cluster, name));
+            CompletableFuture<?> sent;
+            try {
+                Await.until("a roll that hangs", () -> waitingThreads.contains("roll"));
+
+                sent = CompletableFuture.runAsync(() -> producer.sendOffsetsToTransaction(offsets, group()));
+
+                Await.until("the verification", () -> !verifyingThreads().isEmpty());
+                assertThat(verifyingThreads()).allMatch(it -> it.contains("writer"));
+            } finally {
+                gate.countDown();
+                roll.join();
+            }
+            sent.get(1, TimeUnit.MINUTES);
+            producer.commitTransaction();
+        }
+    }
+
+    @SuppressWarnings("removal")
+    private static ConsumerGroupMetadata group() {
+        return new ConsumerGroupMetadata("group");
+    }
+
+    /// No other thread hangs, since it could take the log's lock first.
+    private Thread startRollThatHangs(PartitionLog log) {
+        hangingThread = "roll";
+        gate = new CountDownLatch(1);
+        return Thread.ofPlatform().name(hangingThread).start(log::roll);
+    }
+
+    private static List<String> verifyingThreads() {
+        return Thread.getAllStackTraces().entrySet().stream()
+                .filter(it -> it.getKey().getState() == Thread.State.WAITING)
+                .filter(it -> Stream.of(it.getValue())
+                        .anyMatch(at -> at.getMethodName().equals("beginVerification")))
+                .map(it -> it.getKey().getName())
+                .toList();
     }
 
     private void assertThatANewTopicIsServed(TestCluster cluster, Admin admin, KafkaProducer<String, String> producer)
@@ -462,6 +521,7 @@ class StalledDiskTest {
                     && (real instanceof LogFile file ? file.path() : arguments[0]) instanceof Path path
                     && path.startsWith(data.resolve("sick"))
                     && path.toString().endsWith(hangingSuffix)
+                    && Thread.currentThread().getName().startsWith(hangingThread)
                     && gate.getCount() > 0) {
                 waitingThreads.add(Thread.currentThread().getName());
                 gate.await();

@@ -449,10 +449,11 @@ public final class Partition {
     }
 
     /// Runs a short step that takes the log's lock, and passes its result on. Code that holds it over an fsync
-    /// is inside the mailbox, so the step is left to that thread and the caller does not wait.
+    /// is inside the mailbox, so the step is left to that thread and the caller does not wait. With several log
+    /// directories it runs on a writer, since any holder of the lock can hang with its disk.
     public <T> void withoutWaiting(Supplier<T> step, Consumer<T> then) {
-        if (!mailbox.tryEnter()) {
-            mailbox.submit(() -> then.accept(step.get()));
+        if (!mailbox.tryEnterToWrite()) {
+            mailbox.write(() -> then.accept(step.get()));
             return;
         }
         T result;
