@@ -3,6 +3,7 @@ package io.moldau.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.common.hazard.Hazard;
+import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.testing.Await;
 import io.moldau.testing.LiveFiles;
 import io.moldau.testing.Part;
@@ -38,6 +39,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// With two replicas, whose segments have different boundaries, the leader uploads lost pieces again.
@@ -137,8 +139,9 @@ class PieceRepairTest {
 
     /// The new replica would start at the tier's end, because of a released segment or a corrupt batch.
     @ParameterizedTest
-    @ValueSource(strings = {".index", ".log"})
-    void theLeaderIsMovedOnlyOnceTheTierHasItsRecords(String corruptObject) throws Exception {
+    @CsvSource({".index, false", ".log, false", ".log, true"})
+    void aReplicaSkipsTheLeadersRecordsOnlyOnceTheTierHasThem(String corruptObject, boolean leaderStays)
+            throws Exception {
         try (TestCluster cluster = twoBrokers();
                 Admin admin = admin(cluster)) {
             produce(cluster, List.of(2), VALUES);
@@ -152,11 +155,12 @@ class PieceRepairTest {
             }
             corrupt(object);
 
-            startMove(admin, List.of(1));
+            startMove(admin, leaderStays ? List.of(2, 1) : List.of(1));
 
             awaitWaitingMove(cluster, object);
             assertThat(admin.listPartitionReassignments().reassignments().get()).containsOnlyKeys(ORDERS);
             Files.delete(object);
+            reassign(admin, List.of(1));
             awaitDeletionOnBroker2(cluster);
             assertAllRecordsAreRead(cluster);
         }
@@ -167,16 +171,7 @@ class PieceRepairTest {
     void theLogOfARemovedFollowerStaysUntilTheTierHasItsRecords(boolean isDown) throws Exception {
         try (TestCluster cluster = twoBrokers();
                 Admin admin = admin(cluster)) {
-            produce(cluster, List.of(2), VALUES);
-            Await.until("two pieces are uploaded", WAIT, () -> offset(cluster, OffsetSpec.latestTiered()) == 5);
-            releaseFirstSegment(cluster);
-            reassign(admin, List.of(1, 2));
-            admin.electLeaders(ElectionType.PREFERRED, Set.of(ORDERS))
-                    .partitions()
-                    .get();
-            Path index = objects(".index").stream().sorted().toList().getLast();
-            byte[] intact = Files.readAllBytes(index);
-            corrupt(index);
+            Path index = corruptWhatOnlyTheFollowerHas(cluster, admin);
             if (isDown) {
                 cluster.stop(2);
             }
@@ -186,9 +181,45 @@ class PieceRepairTest {
 
             awaitWaitingMove(cluster, index);
             assertThat(data.resolve("node-2/orders-0")).exists();
-            Files.write(index, intact);
+            corrupt(index);
             awaitDeletionOnBroker2(cluster);
         }
+    }
+
+    @Test
+    void aRemovedReplicaThatIsAssignedAgainRepairsTheTierFromItsLog() throws Exception {
+        try (TestCluster cluster = twoBrokers();
+                Admin admin = admin(cluster)) {
+            Path index = corruptWhatOnlyTheFollowerHas(cluster, admin);
+            reassign(admin, List.of(1));
+            awaitWaitingMove(cluster, index);
+
+            Files.delete(index);
+            reassign(admin, List.of(2, 1));
+            admin.electLeaders(ElectionType.PREFERRED, Set.of(ORDERS))
+                    .partitions()
+                    .get();
+
+            Await.until("the index is back", WAIT, () -> Files.exists(index));
+            assertAllRecordsAreRead(cluster);
+        }
+    }
+
+    /// Broker 1 leads and has started at the tier's end. Broker 2 has the records of the returned index.
+    private Path corruptWhatOnlyTheFollowerHas(TestCluster cluster, Admin admin) throws Exception {
+        produce(cluster, List.of(2), VALUES);
+        Await.until("two pieces are uploaded", WAIT, () -> offset(cluster, OffsetSpec.latestTiered()) == 5);
+        releaseFirstSegment(cluster);
+        reassign(admin, List.of(1, 2));
+        admin.electLeaders(ElectionType.PREFERRED, Set.of(ORDERS)).partitions().get();
+        // Until then the former leader could still repair it.
+        Await.whileTrue(() ->
+                cluster.node(2).metadata().image().topics().partition(new io.moldau.common.TopicPartition("orders", 0))
+                                instanceof PartitionRegistration it
+                        && it.leader() != 1);
+        Path index = objects(".index").stream().sorted().toList().getLast();
+        corrupt(index);
+        return index;
     }
 
     private static void releaseFirstSegment(TestCluster cluster) throws Exception {
@@ -196,6 +227,7 @@ class PieceRepairTest {
         Await.until("a segment is released", WAIT, () -> offset(cluster, OffsetSpec.earliestLocal()) == 3);
     }
 
+    /// A second call undoes it.
     private static void corrupt(Path object) throws Exception {
         byte[] bytes = Files.readAllBytes(object);
         bytes[bytes.length / 2] ^= 1;
@@ -207,7 +239,7 @@ class PieceRepairTest {
                 "a hazard",
                 WAIT,
                 () -> cluster.hazards(2).all().stream()
-                        .anyMatch(it -> it.text().contains("The move of orders-0")
+                        .anyMatch(it -> it.text().contains("A move or new replica of orders-0")
                                 && it.text().contains(object.getFileName().toString())));
     }
 

@@ -120,8 +120,7 @@ public final class Partition {
     /// The last leader epoch in which this replica or its leader found no later pieces in the store, or -1.
     volatile int tierCheckedEpoch = -1;
 
-    /// While this replica leads and is being removed. Written inside the mailbox.
-    volatile @Nullable TierHandover handover;
+    final TierHandover handover = new TierHandover();
 
     /// Owned by the mailbox: the last leader epoch in which this replica followed outside the ISR.
     int outOfSyncEpoch = -1;
@@ -287,7 +286,8 @@ public final class Partition {
         settings = topicSettings;
         soleReplica = registration.replicas().size() == 1;
         countedReplicas = registration.placed().countedReplicas(registration.replicas(), registration.addingReplicas());
-        tier().onLeading(registration);
+        handover.update(
+                registration.addingReplicas(), registration.removingReplicas().contains(services.localId()));
         flushes.flushIfDue();
         long now = services.time().nanoseconds();
         if (role instanceof Role.Leader(LeaderState state, int epoch, int leader)
@@ -405,7 +405,7 @@ public final class Partition {
     /// Inside the mailbox.
     private void follow(int leaderEpoch, int leader, Errors reason) {
         deferredElection = null;
-        tier().endHandover();
+        handover.end();
         followerAppends.beginFollowing(leaderEpoch, leader);
         role = new Role.Follower(leaderEpoch, leader);
         if (!leadership.hasEnded()) {

@@ -108,7 +108,7 @@ final class PartitionReads {
         }
         try {
             if (partition.settings().tier().enabled() && partition.tier().hasMovedFor(fetch)) {
-                Errors error = partition.tier().delaysRestartOf(fetch.brokerId())
+                Errors error = partition.tier().delaysRestartOf(fetch)
                         ? Errors.REPLICA_NOT_AVAILABLE
                         : Errors.OFFSET_MOVED_TO_TIERED_STORAGE;
                 return new PartitionRead.Failed(error, now.leaderId(), now.leaderEpoch());

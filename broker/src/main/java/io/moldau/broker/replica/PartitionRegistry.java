@@ -460,7 +460,8 @@ public final class PartitionRegistry implements AutoCloseable {
     }
 
     /// As [#delete] for a log whose replica has moved away, but only once the store is known to have its uploaded
-    /// records. It is set aside if that cannot be checked, or its name is needed before. It need not be open.
+    /// records. It is set aside if that cannot be checked. If its name is needed before, the new replica uses it
+    /// again or sets it aside. It need not be open.
     ///
     /// @return false, and nothing is done, if the partition has no records in a tier
     public boolean deleteOnceInTier(PartitionLog log, MetadataImage now) {
@@ -474,7 +475,9 @@ public final class PartitionRegistry implements AutoCloseable {
                 ? remote.checkMovedLog(log, now)
                 : CompletableFuture.failedFuture(new IllegalStateException("this broker has no store"));
         Consumer<TopicPartition> files = _ -> {
-            check.cancel(false);
+            if (check.cancel(false)) {
+                return;
+            }
             if (check.isCompletedExceptionally()) {
                 logs.setAside(partition);
             } else {

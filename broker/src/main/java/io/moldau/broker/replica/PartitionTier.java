@@ -13,7 +13,6 @@ import io.moldau.metadata.image.TierPointer;
 import io.moldau.metadata.partition.EpochGenerations;
 import io.moldau.metadata.partition.PartitionRegistration;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -126,30 +125,13 @@ public record PartitionTier(Partition partition) {
                 && fetch.lastFetchedEpoch() < partition.log().epochForOffset(localStart);
     }
 
-    /// Inside the mailbox.
-    void onLeading(PartitionRegistration registration) {
-        if (registration.removingReplicas().contains(partition.services.localId())) {
-            TierHandover handover = Objects.requireNonNullElseGet(partition.handover, TierHandover::new);
-            handover.update(registration);
-            partition.handover = handover;
-        } else {
-            endHandover();
-        }
-    }
-
-    /// Inside the mailbox.
-    void endHandover() {
-        if (partition.handover instanceof TierHandover handover) {
-            partition.handover = null;
-            handover.end();
-        }
-    }
-
     /// Whether a follower for which the log [has moved][#hasMovedFor] has to wait for the [TierHandover].
-    boolean delaysRestartOf(int followerId) {
-        return partition.handover instanceof TierHandover handover
-                && partition.services.remote().get() instanceof RemoteLog remote
-                && handover.delays(followerId, () -> remote.checkMovedLog(partition.log(), null));
+    boolean delaysRestartOf(FollowerFetch fetch) {
+        return partition.services.remote().get() instanceof RemoteLog remote
+                && partition.handover.delays(
+                        fetch.brokerId(),
+                        isLostLocally(fetch.offset()),
+                        () -> remote.checkMovedLog(partition.log(), null));
     }
 
     /// Whether the record is corrupt here, and no replica could repair it.

@@ -1,24 +1,30 @@
 package io.moldau.broker.replica;
 
-import io.moldau.metadata.partition.PartitionRegistration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A leader that a reassignment removes lets the added replicas start at the tier's end only once the store is known
-/// to have its local records. Until then it keeps serving them, and can upload lost pieces again. Thread-safe.
+/// Lets a follower start at the tier's end only once the store is known to have the leader's local records, if that
+/// follower replaces the leader or skips them because of a corrupt batch. Until then the leader keeps serving them,
+/// and can upload lost pieces again. Thread-safe.
 final class TierHandover {
     private List<Integer> adding = List.of();
+    private boolean leaderIsRemoved;
     private @Nullable CompletableFuture<?> check;
 
-    synchronized void update(PartitionRegistration registration) {
-        adding = registration.addingReplicas();
+    /// Each reassignment needs a check of its own.
+    synchronized void update(List<Integer> nowAdding, boolean removesLeader) {
+        if (!nowAdding.equals(adding) || removesLeader != leaderIsRemoved) {
+            end();
+        }
+        adding = nowAdding;
+        leaderIsRemoved = removesLeader;
     }
 
     /// @param start begins the check, which a move that copies all records does not need
-    synchronized boolean delays(int followerId, Supplier<CompletableFuture<?>> start) {
-        if (!adding.contains(followerId)) {
+    synchronized boolean delays(int followerId, boolean skipsCorrupt, Supplier<CompletableFuture<?>> start) {
+        if (!skipsCorrupt && !(leaderIsRemoved && adding.contains(followerId))) {
             return false;
         }
         if (check == null) {
@@ -28,9 +34,10 @@ final class TierHandover {
     }
 
     synchronized void end() {
-        adding = List.of();
+        leaderIsRemoved = false;
         if (check != null) {
             check.cancel(false);
+            check = null;
         }
     }
 }

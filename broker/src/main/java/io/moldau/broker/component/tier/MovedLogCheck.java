@@ -109,7 +109,7 @@ final class MovedLogCheck {
                     .raise(
                             Hazard.TIER_STALLED,
                             subject,
-                            "The move of " + log.topicPartition() + " off this broker waits, because " + subject
+                            "A move or new replica of " + log.topicPartition() + " waits, because " + subject
                                     + " may have the only intact copy of records. Keep this disk. "
                                     + failures.lastCause()
                                     + " A leader that has the records uploads a corrupt object again once you move it"

@@ -358,7 +358,7 @@ public final class TierReader implements RemoteLog {
 
     @Override
     public CompletableFuture<Void> checkMovedLog(PartitionLog log, @Nullable MetadataImage image) {
-        return tiers.checkMovedLog(log, image, threads);
+        return tiers.checkMovedLog(log, image);
     }
 
     @Override

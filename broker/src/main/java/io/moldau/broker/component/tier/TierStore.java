@@ -29,6 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class TierStore {
     private static final Logger LOG = LoggerFactory.getLogger(TierStore.class);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final int MOVE_THREADS = 4;
 
     final LongAdder uploadedBytes = new LongAdder();
     final LongAdder downloadedBytes = new LongAdder();
@@ -39,6 +40,9 @@ public final class TierStore {
     private final ObjectStore objects;
     private final LongSupplier brokerEpoch;
 
+    /// Not those of readers, which would wait behind the checks of a whole drain.
+    private final Executor moveThreads;
+
     private record Leadership(Partition partition, int epoch) {}
 
     /// The greatest log start offset that DeleteRecords wants and that is not committed. Each has one commit under way.
@@ -47,6 +51,7 @@ public final class TierStore {
     public TierStore(NodeContext node, ObjectStore objects, LongSupplier brokerEpoch) {
         this.corruptReads = new CorruptReads(node.time());
         this.node = node;
+        this.moveThreads = node.tasks().pool("tier-move", MOVE_THREADS);
         this.objects = objects;
         this.brokerEpoch = brokerEpoch;
     }
@@ -55,8 +60,8 @@ public final class TierStore {
         return objects;
     }
 
-    CompletableFuture<Void> checkMovedLog(PartitionLog log, @Nullable MetadataImage image, Executor threads) {
-        return new MovedLogCheck(node, this, threads, log, image == null ? node.image() : image).start();
+    CompletableFuture<Void> checkMovedLog(PartitionLog log, @Nullable MetadataImage image) {
+        return new MovedLogCheck(node, this, moveThreads, log, image == null ? node.image() : image).start();
     }
 
     String prefix(Partition partition) {
