@@ -122,9 +122,10 @@ final class LostWriteBacks {
     }
 
     /// A copy-on-write file system needs space for what is overwritten. The comparison with the device is only for that
-    /// case, since it reads the page cache where there is no direct I/O.
+    /// case, since some file systems serve direct I/O from their cache.
     private void rewrite(LogFile file, long from, long to) throws IOException {
-        rewrite(file, from, to, CHUNK_BYTES, to - from > storage.usableBytes(directory) / 2);
+        boolean compare = to - from > storage.usableBytes(directory) / 2 && storage.hasDirectIo(file.path());
+        rewrite(file, from, to, CHUNK_BYTES, compare);
     }
 
     private void rewrite(LogFile file, long from, long to, int chunkBytes, boolean compare) throws IOException {

@@ -106,6 +106,11 @@ public interface LogStorage {
         readAll(path);
     }
 
+    /// Whether [#checksumOnDevice] bypasses the page cache for this file.
+    default boolean hasDirectIo(Path path) throws IOException {
+        return false;
+    }
+
     /// The CRC-32C of that range of a file, or of the part that it has. Bypasses the page cache where that is possible.
     default long checksumOnDevice(Path path, long position, int length) throws IOException {
         var bytes = ByteBuffer.allocate(length);

@@ -264,6 +264,16 @@ public final class NioLogStorage implements LogStorage {
     }
 
     @Override
+    public boolean hasDirectIo(Path path) {
+        try (var _ = FileChannel.open(path, StandardOpenOption.READ, ExtendedOpenOption.DIRECT)) {
+            return true;
+        } catch (IOException | UnsupportedOperationException _) {
+            // Any other cause fails the caller's next read too.
+            return false;
+        }
+    }
+
+    @Override
     public long checksumOnDevice(Path path, long position, int length) throws IOException {
         long block;
         FileChannel channel;

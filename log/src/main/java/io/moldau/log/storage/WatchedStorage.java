@@ -183,6 +183,11 @@ public final class WatchedStorage implements LogStorage {
     }
 
     @Override
+    public boolean hasDirectIo(Path path) throws IOException {
+        return get(callsOf(path).slow, () -> storage.hasDirectIo(path));
+    }
+
+    @Override
     public long checksumOnDevice(Path path, long position, int length) throws IOException {
         return get(callsOf(path).slow, () -> storage.checksumOnDevice(path, position, length));
     }

@@ -87,6 +87,20 @@ class LostWriteBacksTest {
     }
 
     @Test
+    void withoutDirectIoEverythingIsWrittenAgainAlthoughSpaceIsShort() throws IOException {
+        storage.disableDirectIo();
+        failAnFsync();
+        storage.capacity(storage.totalBytes(DIRECTORY) - storage.usableBytes(DIRECTORY) + 100_000);
+
+        restart();
+        logs().forEach(PartitionLog::open);
+
+        storage.capacity(Long.MAX_VALUE);
+        appendAndLosePower();
+        assertThatEachLogHas(3);
+    }
+
+    @Test
     void aFlushedTopicSurvivesAKillInsideTheFailingFsync() throws IOException {
         listAsFlushed();
         for (PartitionLog log : logs()) {

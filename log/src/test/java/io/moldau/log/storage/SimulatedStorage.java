@@ -123,6 +123,7 @@ public final class SimulatedStorage implements LogStorage {
     private int writesUntilFailure = -1;
     private int failedForces;
     private boolean allReadsFail;
+    private boolean directIo = true;
     private int forces;
     private long bytesRead;
     private int stepsUntilCrash = -1;
@@ -482,8 +483,20 @@ public final class SimulatedStorage implements LogStorage {
         return writesUntilFailure != 1;
     }
 
+    public synchronized void disableDirectIo() {
+        directIo = false;
+    }
+
+    @Override
+    public synchronized boolean hasDirectIo(Path path) {
+        return directIo;
+    }
+
     @Override
     public synchronized long checksumOnDevice(Path path, long position, int length) throws IOException {
+        if (!directIo) {
+            return LogStorage.super.checksumOnDevice(path, position, length);
+        }
         var bytes = ByteBuffer.allocate(length);
         try (var file = open(path, Access.READ)) {
             file.read(bytes, position);
