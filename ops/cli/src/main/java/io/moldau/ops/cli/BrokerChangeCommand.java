@@ -161,6 +161,9 @@ abstract class BrokerChangeCommand extends ClusterCommand {
             context().note(drain.preview(before) + aboutVote);
             drain.change(Action.DRAIN);
             drain.await();
+            if (isRunning(cluster, id)) {
+                drain.awaitTieredLogs();
+            }
             if (losesVote(cluster, id)) {
                 context()
                         .note(new QuorumRemoveCommand(context())

@@ -1,5 +1,6 @@
 package io.moldau.ops.cli;
 
+import io.moldau.common.TopicPartition;
 import io.moldau.metadata.controller.op.BalanceCalls;
 import io.moldau.metadata.controller.op.ChangeBroker;
 import io.moldau.metadata.message.ChangeBrokerRequest;
@@ -13,7 +14,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.config.ConfigResource;
 
 /// The steps of a broker's drain, as commands see them. The controller does the work, so a command can be
 /// interrupted and run again.
@@ -26,6 +29,9 @@ record Drain(Cluster cluster, ToolContext context, int broker) {
 
     /// A disk that running moves have reserved can look full for a moment.
     private static final int STUCK_STEPS = 5;
+
+    /// With the default settings the broker has raised its hazard by then.
+    private static final int TIER_CHECK_STEPS = 90;
 
     DrainStatusResponse status() {
         return cluster.operate(
@@ -77,6 +83,47 @@ record Drain(Cluster cluster, ToolContext context, int broker) {
             }
             shown = show(progress(status), shown);
         }
+    }
+
+    /// A running broker deletes the log of a tiered replica only once it has found its records in the store.
+    void awaitTieredLogs() {
+        String shown = "";
+        for (int step = 0; ; step++, context.machine().pause(STEP)) {
+            List<String> topics = tieredTopicsWithLogs();
+            if (topics.isEmpty()) {
+                return;
+            }
+            if (step == TIER_CHECK_STEPS) {
+                throw new ToolException(
+                        "Broker " + broker + " is drained, but still has logs of the tiered topic " + topics.getFirst()
+                                + ". They may hold records that the store lacks.",
+                        "Follow its hazard tier_stalled, if it has one, and run this command again. To remove the"
+                                + " broker anyway, stop it first and keep its disks.");
+            }
+            shown = show("waiting for the check of " + Words.count(topics.size(), "tiered topic"), shown);
+        }
+    }
+
+    private List<String> tieredTopicsWithLogs() {
+        try {
+            Set<String> topics = cluster.logDirs(broker).stream()
+                    .flatMap(directory -> directory.sizes().keySet().stream())
+                    .map(TopicPartition::topic)
+                    .collect(Collectors.toCollection(TreeSet::new));
+            if (!topics.isEmpty()) {
+                topics.retainAll(cluster.topicNames());
+            }
+            return topics.stream().filter(this::isTiered).toList();
+        } catch (ToolException e) {
+            // An unreachable broker must remain removable.
+            context.note("The logs of broker " + broker + " were not checked, so keep its disks. " + e.getMessage());
+            return List.of();
+        }
+    }
+
+    private boolean isTiered(String topic) {
+        return cluster.configs(new ConfigResource(ConfigResource.Type.TOPIC, topic)).stream()
+                .anyMatch(it -> it.name().equals("remote.storage.enable") && Boolean.parseBoolean(it.value()));
     }
 
     /// Returns when no replica is moving away from the broker.

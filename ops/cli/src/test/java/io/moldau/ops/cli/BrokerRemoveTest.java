@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
+import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
 import io.moldau.metadata.controller.NodeCall;
 import io.moldau.metadata.message.ChangeBrokerRequest;
+import io.moldau.ops.report.Picture.LogDir;
 import io.moldau.ops.report.QuorumReport.Address;
 import io.moldau.ops.report.QuorumReport.Quorum;
 import io.moldau.ops.report.QuorumReport.Replica;
@@ -15,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Node 3 is an empty broker and a controller without a vote.
 class BrokerRemoveTest {
@@ -73,6 +77,22 @@ class BrokerRemoveTest {
         assertThat(new Typed(cluster).run("brokers remove 3")).isZero();
 
         assertThat(cluster.told).containsExactly("unregister 3", "closed");
+    }
+
+    @ParameterizedTest(name = "tiered: {0}")
+    @ValueSource(booleans = {false, true})
+    void aBrokerStaysWhileItHasALogOfATieredTopic(boolean tiered) {
+        var cluster = new Removing(14);
+        cluster.withTopic("orders", FakeCluster.sound(0, 1))
+                .withSetting(FakeCluster.topic("orders"), "remote.storage.enable", "" + tiered, "dynamic topic config");
+        var sizes = Map.of(new TopicPartition("orders", 0), 10L);
+        cluster.logDirs.put(3, List.of(new LogDir("/data", "", 100, 90, false, sizes)));
+        var typed = new Typed(cluster);
+
+        assertThat(typed.run("brokers remove 3")).isEqualTo(tiered ? 1 : 0);
+
+        assertThat(cluster.removed).isEqualTo(!tiered);
+        assertThat(typed.error().contains("tier_stalled")).isEqualTo(tiered);
     }
 
     @Test
