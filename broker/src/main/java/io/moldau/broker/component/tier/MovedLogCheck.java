@@ -2,11 +2,9 @@ package io.moldau.broker.component.tier;
 
 import io.moldau.broker.component.NodeContext;
 import io.moldau.broker.config.TieredStorageKeys;
-import io.moldau.common.ApiException;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.log.LogView;
 import io.moldau.log.PartitionLog;
-import io.moldau.log.storage.StorageException;
 import io.moldau.log.store.StoreException;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TierPointer;
@@ -72,8 +70,8 @@ final class MovedLogCheck {
             long intervalMs =
                     Math.min(node.config().get(TieredStorageKeys.TASK_INTERVAL_MS), TimeUnit.DAYS.toMillis(1));
             node.timer().schedule(node.time().nanoseconds() + TimeUnit.MILLISECONDS.toNanos(intervalMs), this::submit);
-        } catch (ApiException | StorageException e) {
-            LOG.warn("A log cannot be compared with its tier partition={}: {}", log.topicPartition(), e.getMessage());
+        } catch (RuntimeException e) {
+            LOG.warn("A log cannot be compared with its tier partition={}", log.topicPartition(), e);
             passed.completeExceptionally(e);
         }
     }
