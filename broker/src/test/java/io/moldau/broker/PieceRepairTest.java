@@ -171,7 +171,7 @@ class PieceRepairTest {
     void theLogOfARemovedFollowerStaysUntilTheTierHasItsRecords(boolean isDown) throws Exception {
         try (TestCluster cluster = twoBrokers();
                 Admin admin = admin(cluster)) {
-            Path index = corruptWhatOnlyTheFollowerHas(cluster, admin);
+            Path index = corruptWhatOnlyTheFollowerHas(cluster, admin, ".index");
             if (isDown) {
                 cluster.stop(2);
             }
@@ -190,7 +190,7 @@ class PieceRepairTest {
     void aRemovedReplicaThatIsAssignedAgainRepairsTheTierFromItsLog() throws Exception {
         try (TestCluster cluster = twoBrokers();
                 Admin admin = admin(cluster)) {
-            Path index = corruptWhatOnlyTheFollowerHas(cluster, admin);
+            Path index = corruptWhatOnlyTheFollowerHas(cluster, admin, ".index");
             reassign(admin, List.of(1));
             awaitWaitingMove(cluster, index);
 
@@ -205,21 +205,94 @@ class PieceRepairTest {
         }
     }
 
-    /// Broker 1 leads and has started at the tier's end. Broker 2 has the records of the returned index.
-    private Path corruptWhatOnlyTheFollowerHas(TestCluster cluster, Admin admin) throws Exception {
+    @Test
+    void aRemovedFollowerKeepsRecordsThatTheLeaderHasFoundCorruptInTheTier() throws Exception {
+        try (TestCluster cluster = twoBrokers();
+                Admin admin = admin(cluster)) {
+            Path piece = corruptWhatOnlyTheFollowerHas(cluster, admin, ".log");
+            awaitBlockedConsumer(cluster);
+            cluster.stop(2);
+
+            reassign(admin, List.of(1));
+            cluster.start();
+
+            awaitWaitingMove(cluster, piece);
+            corrupt(piece);
+            awaitDeletionOnBroker2(cluster);
+        }
+    }
+
+    @Test
+    void localRetentionKeepsRecordsThatAreKnownToBeCorruptInTheTierUntilALeaderUploadsThem() throws Exception {
+        try (TestCluster cluster = twoBrokers();
+                Admin admin = admin(cluster)) {
+            Path piece = corruptWhatOnlyTheFollowerHas(cluster, admin, ".log");
+            awaitBlockedConsumer(cluster);
+
+            expireLocalSegments(cluster);
+
+            awaitHazardOnBroker2(cluster, "orders-0 keeps its local segments", piece);
+            reassign(admin, List.of(2, 1));
+            awaitLeader(cluster, admin, 2);
+            Await.until("the segments are deleted", WAIT, () -> offset(cluster, OffsetSpec.earliestLocal()) >= 6);
+            assertAllRecordsAreRead(cluster);
+        }
+    }
+
+    @Test
+    void aMarkerIsSweptOnlyWithItsPiece() throws Exception {
+        try (TestCluster cluster =
+                        twoBrokers("moldau.tier.delete.delay.ms", "100", "moldau.tier.restart.delay.ms", "0");
+                Admin admin = admin(cluster)) {
+            Path piece = corruptWhatOnlyTheFollowerHas(cluster, admin, ".log");
+            awaitBlockedConsumer(cluster);
+            Path orphan = piece.resolveSibling(piece.getFileName().toString().replace(".log", "0.corrupt"));
+            Files.writeString(orphan, "0");
+
+            Await.until("a sweep has ended", WAIT, () -> !Files.exists(orphan));
+            assertThat(objects(".corrupt")).hasSize(1);
+
+            admin.deleteRecords(Map.of(ORDERS, RecordsToDelete.beforeOffset(6)))
+                    .all()
+                    .get();
+            Await.until("the marker is gone", WAIT, () -> objects(".corrupt").isEmpty());
+        }
+    }
+
+    private void awaitBlockedConsumer(TestCluster cluster) {
+        try (var consumer = consumerAtStart(cluster)) {
+            Await.until("the leader reports the piece", WAIT, () -> {
+                consumer.poll(Duration.ofMillis(100));
+                return cluster.hazards(1).all().stream()
+                        .anyMatch(it -> it.text().contains("blocks a consumer"));
+            });
+        }
+    }
+
+    /// Broker 1 leads and has started at the tier's end. Broker 2 has the records of the returned object.
+    private Path corruptWhatOnlyTheFollowerHas(TestCluster cluster, Admin admin, String suffix) throws Exception {
         produce(cluster, List.of(2), VALUES);
         Await.until("two pieces are uploaded", WAIT, () -> offset(cluster, OffsetSpec.latestTiered()) == 5);
         releaseFirstSegment(cluster);
         reassign(admin, List.of(1, 2));
-        admin.electLeaders(ElectionType.PREFERRED, Set.of(ORDERS)).partitions().get();
         // Until then the former leader could still repair it.
-        Await.whileTrue(() ->
-                cluster.node(2).metadata().image().topics().partition(new io.moldau.common.TopicPartition("orders", 0))
-                                instanceof PartitionRegistration it
-                        && it.leader() != 1);
-        Path index = objects(".index").stream().sorted().toList().getLast();
-        corrupt(index);
-        return index;
+        awaitLeader(cluster, admin, 1);
+        Path object = objects(suffix).stream().sorted().toList().getLast();
+        corrupt(object);
+        return object;
+    }
+
+    /// Elects the preferred replica, once it is in sync.
+    private static void awaitLeader(TestCluster cluster, Admin admin, int preferred) {
+        var partition = new io.moldau.common.TopicPartition("orders", 0);
+        Await.until("broker " + preferred + " leads", WAIT, () -> {
+            admin.electLeaders(ElectionType.PREFERRED, Set.of(ORDERS))
+                    .partitions()
+                    .get();
+            return cluster.node(2).metadata().image().topics().partition(partition) instanceof PartitionRegistration it
+                    && it.leader() == preferred
+                    && it.isr().size() == 2;
+        });
     }
 
     private static void releaseFirstSegment(TestCluster cluster) throws Exception {
@@ -235,11 +308,15 @@ class PieceRepairTest {
     }
 
     private static void awaitWaitingMove(TestCluster cluster, Path object) {
+        awaitHazardOnBroker2(cluster, "A move or new replica of orders-0", object);
+    }
+
+    private static void awaitHazardOnBroker2(TestCluster cluster, String text, Path object) {
         Await.until(
                 "a hazard",
                 WAIT,
                 () -> cluster.hazards(2).all().stream()
-                        .anyMatch(it -> it.text().contains("A move or new replica of orders-0")
+                        .anyMatch(it -> it.text().contains(text)
                                 && it.text().contains(object.getFileName().toString())));
     }
 
@@ -313,13 +390,16 @@ class PieceRepairTest {
         }
     }
 
-    private TestCluster twoBrokers() throws Exception {
+    private TestCluster twoBrokers(String... settings) throws Exception {
         TestCluster cluster = TestCluster.combined(data, 1).addBroker(2);
         for (int id : List.of(1, 2)) {
             cluster.set(id, "remote.log.storage.system.enable", "true")
                     .set(id, "remote.log.manager.task.interval.ms", "100")
                     .set(id, "log.segment.bytes", id == 1 ? "1048576" : "1400000")
                     .set(id, "moldau.store.url", "file:" + Files.createDirectories(data.resolve("store")));
+            for (int i = 0; i < settings.length; i += 2) {
+                cluster.set(id, settings[i], settings[i + 1]);
+            }
         }
         return cluster.start();
     }
@@ -344,13 +424,18 @@ class PieceRepairTest {
         }
     }
 
-    private static void assertAllRecordsAreRead(TestCluster cluster) {
-        try (var consumer = new KafkaConsumer<>(
+    private static KafkaConsumer<String, String> consumerAtStart(TestCluster cluster) {
+        var consumer = new KafkaConsumer<>(
                 Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers()),
                 new StringDeserializer(),
-                new StringDeserializer())) {
-            consumer.assign(List.of(ORDERS));
-            consumer.seek(ORDERS, 0);
+                new StringDeserializer());
+        consumer.assign(List.of(ORDERS));
+        consumer.seek(ORDERS, 0);
+        return consumer;
+    }
+
+    private static void assertAllRecordsAreRead(TestCluster cluster) {
+        try (var consumer = consumerAtStart(cluster)) {
             var values = new ArrayList<String>();
             Await.until("the last record is read", WAIT, () -> {
                 consumer.poll(Duration.ofMillis(100)).forEach(it -> values.add(it.value()));

@@ -18,6 +18,9 @@ final class CorruptReads {
     private final Time time;
     private final Map<String, Failure> byPrefix = new ConcurrentHashMap<>();
 
+    /// By piece. A marker is written again later, since the sweep of an earlier release deletes it.
+    private final Map<String, Long> markedNanos = new ConcurrentHashMap<>();
+
     CorruptReads(Time time) {
         this.time = time;
     }
@@ -31,7 +34,15 @@ final class CorruptReads {
         }
     }
 
+    /// Blocks, unless it has written the marker recently.
+    void mark(CorruptionMarker marker, long offset) {
+        if (markedNanos.putIfAbsent(marker.piece(), time.nanoseconds()) == null && !marker.write(offset)) {
+            markedNanos.remove(marker.piece());
+        }
+    }
+
     void expire() {
+        markedNanos.values().removeIf(it -> time.nanoseconds() - it > RECENT_NANOS);
         byPrefix.values().removeIf(it -> time.nanoseconds() - it.nanos() > RECENT_NANOS);
     }
 

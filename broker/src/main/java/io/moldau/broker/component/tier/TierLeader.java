@@ -546,7 +546,10 @@ final class TierLeader {
         boolean sweeps = now - nextSweepNanos >= 0;
         if (sweeps) {
             var needed = new HashSet<>(Set.of(tier.manifest()));
-            manifest.pieces().forEach(piece -> needed.addAll(Pieces.keys(piece.name())));
+            for (Piece piece : manifest.pieces()) {
+                needed.addAll(Pieces.keys(piece.name()));
+                needed.add(CorruptionMarker.key(piece.name()));
+            }
             needed.addAll(manifest.garbage());
             Predicate<String> orphan = key -> !needed.contains(key.substring(prefix.length()))
                     && TierNames.isAbandoned(

@@ -219,7 +219,9 @@ public final class TierReader implements RemoteLog {
         try {
             Pieces.read(store, name, chunks, ByteBuffer.wrap(target));
         } catch (StoreException e) {
-            if (e.kind() == StoreException.Kind.CORRUPT && chunks.size() > 1) {
+            if (e.kind() == StoreException.Kind.CORRUPT) {
+                tiers.corruptReads.mark(
+                        new CorruptionMarker(store, name), chunks.getFirst().firstOffset());
                 if (corruptPieces.size() >= MAX_CORRUPT_PIECES) {
                     corruptPieces.clear();
                 }
