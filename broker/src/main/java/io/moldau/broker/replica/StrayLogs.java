@@ -102,6 +102,10 @@ public final class StrayLogs implements MetadataPublisher {
             }
             boolean keep = newImage.isRecoveryUnfinished()
                     || (!deletedTopics.contains(log.topicId()) && !wasMovedAway(log, newImage));
+            if (!keep && deletesLater.test(log, newImage)) {
+                LOG.info("A moved log is deleted once its tier is checked partition={}", log.topicPartition());
+                continue;
+            }
             LOG.warn(
                     "{} a stray log partition={} topicId={} directory={}",
                     keep ? "Setting aside" : "Deleting",
@@ -111,7 +115,7 @@ public final class StrayLogs implements MetadataPublisher {
             try {
                 if (keep) {
                     logs.setAside(log.topicPartition());
-                } else if (!deletesLater.test(log, newImage)) {
+                } else {
                     logs.delete(log.topicPartition());
                 }
             } catch (StorageException | ApiException e) {
