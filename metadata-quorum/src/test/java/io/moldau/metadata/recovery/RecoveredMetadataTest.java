@@ -43,6 +43,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RecoveredMetadataTest {
     private static final long FINISH_MS = 9_000_000;
@@ -87,15 +89,16 @@ class RecoveredMetadataTest {
         assertThat(image.trash().formerNames().of("t")).containsEntry(id, 5L);
     }
 
-    @Test
-    void partitionsAreAddedOnlyOnceTheGroupCoordinatorsHaveLeaders() {
+    @ParameterizedTest
+    @ValueSource(strings = {"__consumer_offsets", "__share_group_state"})
+    void partitionsAreAddedOnlyOnceTheCoordinatorsHaveLeaders(String offsets) {
         Id other = MetadataRecords.id(new Uuid(8, 8));
         image = recover(source(
                 Kind.CONTROLLER,
                 apply(
                         TestImages.withBrokers(3),
                         level(2),
-                        topic("__consumer_offsets", TOPIC),
+                        topic(offsets, TOPIC),
                         soleReplica(TOPIC),
                         topic("orders", other),
                         soleReplica(other))));

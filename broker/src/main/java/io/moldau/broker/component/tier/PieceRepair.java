@@ -42,15 +42,15 @@ record PieceRepair(TierStore tiers, UploadQuota quota, Partition partition, Tier
                     && startOf(pieces, first) < log.segments().getFirst().baseOffset()) {
                 first++;
             }
-            var objects = new TierObjects(tiers.objects(), tiers.prefix(partition), tier);
             int corrupt = corruptOffset < 0 ? pieces.size() : manifest.pieceFor(corruptOffset);
             if (corrupt >= first
                     && corrupt < pieces.size()
                     && pieces.get(corrupt).endOffset() <= log.lastStableOffset()
-                    && !isIntact(objects, startOf(pieces, corrupt), pieces.get(corrupt))
+                    && storedIndex(pieces.get(corrupt)) == null
                     && upload(log, pieces, corrupt)) {
                 return true;
             }
+            var objects = new TierObjects(tiers.objects(), tiers.prefix(partition), tier);
             first = Math.max(first, manifest.pieceFor(leader.repairFromOffset));
             for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
                 TierObjects.Needed missing = objects.firstMissing(
@@ -67,19 +67,6 @@ record PieceRepair(TierStore tiers, UploadQuota quota, Partition partition, Tier
                 }
                 first = number + 1;
                 leader.repairFromOffset = missing.endOffset();
-            }
-            return false;
-        }
-    }
-
-    /// The check before a deletion may have failed on the manifest instead.
-    private static boolean isIntact(TierObjects objects, long from, Piece piece) throws StoreException {
-        try {
-            objects.verify(from, piece.endOffset(), /* readsRecords= */ false, _ -> true);
-            return true;
-        } catch (StoreException e) {
-            if (!TierLeader.isLoss(e)) {
-                throw e;
             }
             return false;
         }

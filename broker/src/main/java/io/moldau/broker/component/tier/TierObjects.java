@@ -7,11 +7,8 @@ import io.moldau.log.store.ObjectStore;
 import io.moldau.log.store.StoreException;
 import io.moldau.metadata.image.TierPointer;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
@@ -27,10 +24,9 @@ record TierObjects(ObjectStore objects, String prefix, TierPointer tier) {
     /// @param endOffset of the records that depend on the object
     record Needed(String name, long size, long endOffset) {}
 
-    /// Reads the manifest, and the index and last byte of each piece with records from `from` to `to`. Of a piece
-    /// with a [CorruptionMarker] it downloads the records from `from` on, and verifies their checksums.
+    /// Reads the manifest, and the index and last byte of each piece with records from `from` to `to`.
     ///
-    /// @param readsRecords whether it does that for every piece
+    /// @param readsRecords whether it also downloads the pieces, and verifies their checksums
     /// @param verified receives the end of each piece that the store has, in order; false ends the check
     void verify(long from, long to, boolean readsRecords, LongPredicate verified) throws StoreException {
         long end = tier.endOffset();
@@ -40,9 +36,10 @@ record TierObjects(ObjectStore objects, String prefix, TierPointer tier) {
                 end = piece.endOffset();
                 isPiece = true;
                 PieceIndex index = Pieces.index(objects, prefix + piece.name());
-                OptionalLong suspect = new CorruptionMarker(objects, prefix + piece.name()).read();
-                if (readsRecords || suspect.isPresent()) {
-                    verifyChecksums(prefix + piece.name(), index, from, suspect.orElse(-1));
+                if (readsRecords) {
+                    for (PieceIndex.Chunk chunk : index.chunks()) {
+                        Pieces.read(objects, prefix + piece.name(), chunk, ByteBuffer.allocate(chunk.size()));
+                    }
                 } else if (piece.sizeInBytes() > 0) {
                     String key = Pieces.recordsKey(prefix + piece.name());
                     objects.get(key, piece.sizeInBytes() - 1, ByteBuffer.allocate(1));
@@ -53,24 +50,6 @@ record TierObjects(ObjectStore objects, String prefix, TierPointer tier) {
             }
         } catch (StoreException e) {
             throw TierLeader.isLoss(e) ? new StoreException(e.kind(), e.getMessage() + remedy(end, isPiece), e) : e;
-        }
-    }
-
-    /// It begins at the suspect offset, because a replica repeats a failed check in each task interval.
-    private void verifyChecksums(String name, PieceIndex index, long from, long suspect) throws StoreException {
-        int first = index.chunkFor(from);
-        var chunks =
-                new ArrayList<>(index.chunks().subList(first, index.chunks().size()));
-        Collections.rotate(chunks, first - index.chunkFor(Math.max(from, suspect)));
-        for (PieceIndex.Chunk chunk : chunks) {
-            try {
-                Pieces.read(objects, name, chunk, ByteBuffer.allocate(chunk.size()));
-            } catch (StoreException e) {
-                if (e.kind() == StoreException.Kind.CORRUPT && chunk.firstOffset() != suspect) {
-                    new CorruptionMarker(objects, name).write(chunk.firstOffset());
-                }
-                throw e;
-            }
         }
     }
 

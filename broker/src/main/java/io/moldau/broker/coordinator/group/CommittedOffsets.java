@@ -14,7 +14,6 @@ import io.moldau.common.Uuid;
 import io.moldau.common.memory.Claim;
 import io.moldau.common.time.Durations;
 import io.moldau.metadata.image.MetadataImage;
-import io.moldau.metadata.image.TopicImage;
 import io.moldau.wire.message.OffsetCommitRequestData;
 import io.moldau.wire.message.OffsetCommitResponseData;
 import io.moldau.wire.message.OffsetCommitResponseData.OffsetCommitResponsePartition;
@@ -85,6 +84,7 @@ final class CommittedOffsets {
     /// Deleted topics whose offsets have no committed tombstones yet. Those offsets are not served.
     private final Set<Uuid> deletedTopics = new HashSet<>();
 
+    private final LostOffsets lost = new LostOffsets();
     private final Supplier<MetadataImage> image;
     private long commits;
 
@@ -354,7 +354,7 @@ final class CommittedOffsets {
         if (requireStable && isUnstable(groupId, partition)) {
             return row.setErrorCode(Errors.UNSTABLE_OFFSET_COMMIT.code());
         }
-        if (offset == null || deletedTopics.contains(offset.topicId())) {
+        if (offset == null || deletedTopics.contains(offset.topicId()) || lost.contains(offset)) {
             return row;
         }
         return row.setCommittedOffset(offset.offset())
@@ -547,11 +547,9 @@ final class CommittedOffsets {
             TrashedOffsets trash,
             CoordinatorResult.Builder out) {
         boolean moving = false;
-        var groupIds = new LinkedHashSet<>(offsets.keySet());
-        groupIds.addAll(pending.keySet());
         var found = new HashSet<Uuid>();
         var postponed = new HashSet<Uuid>();
-        for (var groupId : groupIds) {
+        for (var groupId : groupsWithOffsets()) {
             var orphans = new LinkedHashMap<TopicPartition, Uuid>();
             var valid = new HashSet<TopicPartition>();
             forEachOffset(groupId, (partition, offset) -> {
@@ -559,7 +557,7 @@ final class CommittedOffsets {
                         || (trash.mayBeMisplaced() && trash.home(partition, offset) != null);
                 if (!kept && isOrphan.test(partition, offset)) {
                     orphans.put(partition, offset.topicId());
-                } else if (isLost(partition) && partition.equals(trash.home(partition, offset))) {
+                } else if (lost.check(partition, offset, trash.image())) {
                     // Without its topic's id, which would hide the offsets of the other partitions.
                     orphans.put(partition, Uuid.ZERO);
                 } else {
@@ -586,11 +584,17 @@ final class CommittedOffsets {
         }
     }
 
-    /// A quorum recovery can take back added partitions. Once they are added again, a consumer would skip their records
-    /// up to its old offset.
-    private boolean isLost(TopicPartition partition) {
-        return image.get().topics().topic(partition.topic()) instanceof TopicImage topic
-                && topic.partition(partition.partition()) == null;
+    /// Notes the loaded offsets whose partitions did not exist at the election. They may have been added again since.
+    void findLost(MetadataImage atElection) {
+        for (var groupId : groupsWithOffsets()) {
+            forEachOffset(groupId, (partition, offset) -> lost.check(partition, offset, atElection));
+        }
+    }
+
+    private Set<String> groupsWithOffsets() {
+        var groupIds = new LinkedHashSet<>(offsets.keySet());
+        groupIds.addAll(pending.keySet());
+        return groupIds;
     }
 
     /// @return whether to look again

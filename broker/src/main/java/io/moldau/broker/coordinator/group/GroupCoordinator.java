@@ -487,8 +487,13 @@ public final class GroupCoordinator {
 
     /// This node leads the partition. Topics that went while its shard was elsewhere, or this node down, take their
     /// offsets with them once it is loaded.
-    void elected(int partition, int leaderEpoch) {
-        runtime.elected(partition, leaderEpoch, this::removeOrphanedOffsets);
+    ///
+    /// @param atElection has the election; the node's image may not yet
+    void elected(int partition, int leaderEpoch, MetadataImage atElection) {
+        runtime.elected(partition, leaderEpoch, shard -> {
+            shard.findLostOffsets(atElection);
+            return removeOrphanedOffsets(shard);
+        });
     }
 
     /// Topics were undeleted or purged.

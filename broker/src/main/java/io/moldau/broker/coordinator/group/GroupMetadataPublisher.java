@@ -31,7 +31,10 @@ public final class GroupMetadataPublisher implements MetadataPublisher {
     public void onMetadataUpdate(MetadataDelta delta, MetadataImage newImage, LoaderManifest manifest) {
         var topics = delta.topicsDelta();
         topics.localChanges(localId)
-                .leaderships(OffsetsTopic.NAME, coordinator.runtime()::resigned, coordinator::elected);
+                .leaderships(
+                        OffsetsTopic.NAME,
+                        coordinator.runtime()::resigned,
+                        (index, epoch) -> coordinator.elected(index, epoch, newImage));
         var deleted = new HashMap<String, Uuid>();
         topics.deletedTopics().forEach(topic -> deleted.put(topic.name(), topic.id()));
         if (!deleted.isEmpty() && !delta.crossesRecovery()) {

@@ -43,6 +43,7 @@ import io.moldau.common.Errors;
 import io.moldau.common.Invariant;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
+import io.moldau.metadata.image.MetadataImage;
 import io.moldau.wire.message.ConsumerGroupHeartbeatRequestData;
 import io.moldau.wire.message.ConsumerGroupHeartbeatResponseData;
 import io.moldau.wire.message.DeleteGroupsResponseData.DeletableGroupResult;
@@ -353,6 +354,11 @@ public final class GroupShard implements CoordinatorShard {
         offsets.onTopicsDeleted(topics, out);
         shares.groups().onTopicsDeleted(topics.values(), out);
         return out.build();
+    }
+
+    /// To be called after the load, before any commit.
+    void findLostOffsets(MetadataImage atElection) {
+        offsets.findLost(atElection);
     }
 
     /// @param currentId the id of a topic that exists, or null; nothing older than what the offsets were committed by

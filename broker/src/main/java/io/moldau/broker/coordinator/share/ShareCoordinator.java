@@ -198,9 +198,13 @@ public final class ShareCoordinator implements AutoCloseable {
     // ---- metadata ----
 
     /// This node leads the partition.
-    void elected(int partition, int leaderEpoch) {
-        // Topics may have gone while nobody coordinated.
-        runtime.elected(partition, leaderEpoch, ShareStateShard::forgetDeletedTopics);
+    void elected(int partition, int leaderEpoch, MetadataImage atElection) {
+        // Topics may have gone while nobody coordinated. A partition that a recovery of the quorum has taken back may
+        // be added again during the load, and must not get its old start.
+        runtime.elected(
+                partition,
+                leaderEpoch,
+                shard -> shard.forgetAllBut((topicId, index) -> atElection.liveOrTrashed(topicId, index) != null));
     }
 
     /// This node leads the partition no longer.

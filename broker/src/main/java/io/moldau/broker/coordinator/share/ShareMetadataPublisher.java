@@ -25,7 +25,11 @@ public final class ShareMetadataPublisher implements MetadataPublisher {
     @Override
     public void onMetadataUpdate(MetadataDelta delta, MetadataImage newImage, LoaderManifest manifest) {
         var topics = delta.topicsDelta();
-        topics.localChanges(localId).leaderships(ShareStateTopic.NAME, coordinator::resigned, coordinator::elected);
+        topics.localChanges(localId)
+                .leaderships(
+                        ShareStateTopic.NAME,
+                        coordinator::resigned,
+                        (index, epoch) -> coordinator.elected(index, epoch, newImage));
         if ((!topics.deletedTopics().isEmpty() || delta.anyLeftTrash()) && !delta.crossesRecovery()) {
             coordinator.topicsDeleted();
         }

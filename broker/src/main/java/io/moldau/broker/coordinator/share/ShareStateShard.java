@@ -409,10 +409,14 @@ final class ShareStateShard implements CoordinatorShard {
 
     /// Ends what is remembered of topics that are gone.
     CoordinatorResult forgetDeletedTopics() {
+        return forgetAllBut(partitions);
+    }
+
+    CoordinatorResult forgetAllBut(Partitions kept) {
         var out = new CoordinatorResult.Builder().splittable();
         for (var entry : states.entries()) {
             var key = entry.getKey();
-            if (!partitions.exist(key.topicId(), key.partition())) {
+            if (!kept.exist(key.topicId(), key.partition())) {
                 out.write(ShareRecords.tombstone(key));
             }
         }

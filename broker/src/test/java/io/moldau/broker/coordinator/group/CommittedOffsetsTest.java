@@ -221,11 +221,8 @@ class CommittedOffsetsTest {
     @Test
     void offsetsOfAPartitionThatARecoveryTookBackAreDeleted() {
         Uuid id = it.topic("t", 1);
-        for (int partition = 0; partition < 2; partition++) {
-            var request = it.commitRequest("", -1, "t", partition, 7L);
-            request.topics().getFirst().setTopicId(id);
-            it.commit(request);
-        }
+        commitSeven(id, 0);
+        commitSeven(id, 1);
 
         it.holdCommits();
         it.run(it.shard().removeOrphanedOffsets(_ -> id));
@@ -234,6 +231,48 @@ class CommittedOffsetsTest {
 
         assertThat(it.committed("t", 0)).isEqualTo(7);
         assertThat(it.committed("t", 1)).isEqualTo(-1);
+    }
+
+    @Test
+    void theOffsetOfALostPartitionIsNotServedIfThePartitionIsAddedDuringTheLoad() {
+        Uuid id = loadLostPartitionThatIsAddedAgain();
+
+        it.holdCommits();
+        it.run(it.shard().removeOrphanedOffsets(_ -> id));
+        assertThat(it.committed("t", 1)).as("while the tombstone is written").isEqualTo(-1);
+        it.commitAll();
+
+        assertThat(it.committed("t", 0)).isEqualTo(7);
+        assertThat(it.committed("t", 1)).isEqualTo(-1);
+    }
+
+    @Test
+    void aRetriedRemovalKeepsACommitForThePartitionThatWasAddedAgain() {
+        Uuid id = loadLostPartitionThatIsAddedAgain();
+        it.refuseNextWrite(Errors.NOT_ENOUGH_REPLICAS);
+        it.run(it.shard().removeOrphanedOffsets(_ -> id));
+        assertThat(it.committed("t", 1)).isEqualTo(-1);
+
+        commitSeven(id, 1);
+        it.run(it.shard().removeOrphanedOffsets(_ -> id));
+
+        assertThat(it.committed("t", 1)).isEqualTo(7);
+    }
+
+    private Uuid loadLostPartitionThatIsAddedAgain() {
+        Uuid id = it.topic("t", 1);
+        var atElection = it.image();
+        commitSeven(id, 0);
+        commitSeven(id, 1);
+        it.topic("t", 2);
+        it.shard().findLostOffsets(atElection);
+        return id;
+    }
+
+    private void commitSeven(Uuid topicId, int partition) {
+        var request = it.commitRequest("", -1, "t", partition, 7L);
+        request.topics().getFirst().setTopicId(topicId);
+        it.commit(request);
     }
 
     @Test

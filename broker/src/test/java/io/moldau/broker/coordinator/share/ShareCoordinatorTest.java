@@ -75,7 +75,7 @@ class ShareCoordinatorTest {
 
     @Test
     void theNextCoordinatorGoesOn() {
-        one.elected(0, 4);
+        elect(one, 4);
         assertThat(error(two, ShareStateApi.READ, requests.read(0))).isEqualTo(Errors.NOT_COORDINATOR);
         assertThat(error(one, ShareStateApi.INITIALIZE, requests.initialize(3, 10)))
                 .isEqualTo(Errors.NONE);
@@ -86,7 +86,7 @@ class ShareCoordinatorTest {
         var before = ask(one, ShareStateApi.READ, requests.read(5));
 
         log.electedAt(5);
-        two.elected(0, 5);
+        elect(two, 5);
         assertThat(error(one, ShareStateApi.WRITE, requests.write(3, 5, 99, 0))).isEqualTo(Errors.NOT_COORDINATOR);
         one.resigned(0);
 
@@ -100,7 +100,7 @@ class ShareCoordinatorTest {
 
     @Test
     void bothKnowFromWhereTheLogIsNeeded() {
-        one.elected(0, 4);
+        elect(one, 4);
         ask(one, ShareStateApi.INITIALIZE, requests.initialize(3, 10));
         for (int i = 0; i < 7; i++) {
             ask(one, ShareStateApi.WRITE, requests.write(3, 0, 10, i));
@@ -109,10 +109,27 @@ class ShareCoordinatorTest {
         pass(1_000);
         one.resigned(0);
         log.electedAt(5);
-        two.elected(0, 5);
+        elect(two, 5);
         pass(1_000);
         assertThat(pruned).containsExactly(6L, 6L);
         assertThat(faults.faults()).isEmpty();
+    }
+
+    @Test
+    void theStateOfALostPartitionIsDeletedAlthoughItIsAddedAgainDuringTheLoad() {
+        elect(one, 4);
+        ask(one, ShareStateApi.INITIALIZE, requests.initialize(3, 10));
+        one.resigned(0);
+        log.electedAt(5);
+
+        two.elected(0, 5, new TestMetadata().topic("t", 1).publish().cache().image());
+
+        assertThat(ask(two, ShareStateApi.SUMMARY, requests.summary()).startOffset())
+                .isEqualTo(-1);
+    }
+
+    private void elect(ShareCoordinator coordinator, int leaderEpoch) {
+        coordinator.elected(0, leaderEpoch, metadata.cache().image());
     }
 
     private void pass(long ms) {
@@ -122,7 +139,7 @@ class ShareCoordinatorTest {
 
     @Test
     void eachPartitionIsAnsweredForItself() {
-        one.elected(0, 4);
+        elect(one, 4);
         ask(one, ShareStateApi.INITIALIZE, requests.initialize(0, 0));
         var rows = new ArrayList<>(ShareStateApi.READ.questions(requests.read(0)));
         rows.addAll(ShareStateApi.READ.questions(new ShareRequests("g", TestMetadata.id("t"), 0).read(0)));
@@ -137,14 +154,14 @@ class ShareCoordinatorTest {
 
     @Test
     void aGroupHasAName() {
-        one.elected(0, 4);
+        elect(one, 4);
         assertThat(error(one, ShareStateApi.READ, new ShareRequests("", TestMetadata.id("t"), 1).read(0)))
                 .isEqualTo(Errors.INVALID_REQUEST);
     }
 
     @Test
     void onlyBrokersMayAsk() {
-        one.elected(0, 4);
+        elect(one, 4);
         var request = requests.initialize(0, 0);
         var api = ShareStateApi.INITIALIZE;
         var stranger = new Call(api.key(), 0)

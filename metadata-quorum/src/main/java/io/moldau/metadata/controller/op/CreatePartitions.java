@@ -31,7 +31,7 @@ public final class CreatePartitions {
     /// From this version on clients are refused what is over their quota (KIP-599).
     public static final int STRICT_QUOTA_VERSION = 3;
 
-    private static final String OFFSETS_TOPIC = "__consumer_offsets";
+    private static final List<String> OFFSET_TOPICS = List.of("__consumer_offsets", "__share_group_state");
 
     private final ControllerSettings settings;
     private final ReplicaPlacer placer;
@@ -111,12 +111,14 @@ public final class CreatePartitions {
                             + " is stored, so most of them would lose their state. To spread the load, reassign the"
                             + " partitions.");
         }
-        if (mayKeepOffsetsOfLostPartitions(image)) {
-            throw new ApiException(
-                    Errors.COORDINATOR_NOT_AVAILABLE,
-                    "After the recovery of the quorum, partitions can be added once all partitions of " + OFFSETS_TOPIC
-                            + " accept writes. Until then, consumers could skip records because of the offsets of a"
-                            + " lost partition. Start the brokers that are down.");
+        for (String offsets : OFFSET_TOPICS) {
+            if (mayKeepOffsetsOfLostPartitions(image, offsets)) {
+                throw new ApiException(
+                        Errors.COORDINATOR_NOT_AVAILABLE,
+                        "After the recovery of the quorum, partitions can be added once all partitions of " + offsets
+                                + " accept writes. Until then, consumers could skip records because of the offsets of a"
+                                + " lost partition. Start the brokers that are down.");
+            }
         }
         if (added > CreateTopics.MAX_PARTITIONS) {
             throw new ApiException(
@@ -135,12 +137,12 @@ public final class CreatePartitions {
         }
     }
 
-    /// A group coordinator deletes the offsets of partitions that do not exist as soon as it can write.
-    private boolean mayKeepOffsetsOfLostPartitions(MetadataImage image) {
-        if (!image.isRecoveryUnfinished() || !(image.topics().topic(OFFSETS_TOPIC) instanceof TopicImage offsets)) {
+    /// A coordinator deletes the offsets of partitions that did not exist at its election as soon as it can write.
+    private boolean mayKeepOffsetsOfLostPartitions(MetadataImage image, String name) {
+        if (!image.isRecoveryUnfinished() || !(image.topics().topic(name) instanceof TopicImage offsets)) {
             return false;
         }
-        PartitionRules rules = new TopicRules(image, settings).of(OFFSETS_TOPIC);
+        PartitionRules rules = new TopicRules(image, settings).of(name);
         return offsets.partitions().values().stream()
                 .anyMatch(it -> !it.hasLeader()
                         || it.isr().size()
