@@ -96,10 +96,12 @@ public final class DirectoryAssignments implements MetadataPublisher, AutoClosea
         this.timer = timer;
         this.executor = executor;
         this.mailbox = new Mailbox(faults);
-        partitions.onTrashed(id -> mailbox.submit(() -> {
-            lookInTrash(id);
-            go();
-        }));
+        partitions
+                .leaving()
+                .onTrashed(id -> mailbox.submit(() -> {
+                    lookInTrash(id);
+                    go();
+                }));
     }
 
     @Override

@@ -37,10 +37,10 @@ public final class PartitionChangesPublisher implements MetadataPublisher {
         boolean mayDelete = !newImage.isRecoveryUnfinished() && !delta.crossesRecovery();
         for (TopicIdPartition gone : changes.deleted()) {
             if (!mayDelete || !isUnneeded(gone, delta.base(), newImage)) {
-                registry.setAside(gone.topicPartition());
+                registry.leaving().setAside(gone.topicPartition());
             } else if (!(registry.get(gone.topicPartition()) instanceof HostedPartition.Online(Partition it)
-                    && registry.deleteOnceInTier(it.log(), newImage))) {
-                registry.delete(gone.topicPartition());
+                    && registry.leaving().deleteOnceInTier(it.log(), newImage))) {
+                registry.leaving().delete(gone.topicPartition());
             }
         }
         Map<String, TopicSettings> ofTopic = new HashMap<>();
@@ -65,7 +65,7 @@ public final class PartitionChangesPublisher implements MetadataPublisher {
             registry.awaitChanges();
         }
         if (!changes.deleted().isEmpty()) {
-            registry.awaitRemovals();
+            registry.leaving().awaitRemovals();
         }
     }
 

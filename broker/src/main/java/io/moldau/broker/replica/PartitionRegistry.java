@@ -13,10 +13,8 @@ import io.moldau.log.PartitionLog;
 import io.moldau.log.dir.CorruptLogs;
 import io.moldau.log.dir.LogDirState;
 import io.moldau.log.dir.LogDirs;
-import io.moldau.log.dir.TrashNames;
 import io.moldau.log.storage.StorageException;
 import io.moldau.metadata.image.MetadataImage;
-import io.moldau.metadata.image.TierPointer;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.wire.record.RecordBatch;
@@ -25,15 +23,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,12 +52,9 @@ public final class PartitionRegistry implements AutoCloseable {
     private final Partition.Services services;
     private final ProduceLatency produceLatency;
     private final OpenRetries openRetries;
-    private volatile LogRemovals removals;
-    private volatile Consumer<TopicIdPartition> onTrashed = _ -> {};
+    private final LeavingLogs leaving;
     private final Map<TopicPartition, HostedPartition> hosted = new ConcurrentHashMap<>();
 
-    /// The logs that are on their way to the trash, by their names there.
-    private final Map<TopicPartition, TopicPartition> trashing = new ConcurrentHashMap<>();
     /// Has all of them that this node leads for other replicas.
     private final Set<TopicPartition> followed = ConcurrentHashMap.newKeySet();
     /// Those of them that have changed since their last check, or have a follower that lags.
@@ -138,14 +129,14 @@ public final class PartitionRegistry implements AutoCloseable {
                 new ReplicationThrottle(time::nanoseconds, 50, TimeUnit.MILLISECONDS.toNanos(100)),
                 new AtomicReference<>(),
                 new ConcurrentHashMap<>());
-        this.removals = new LogRemovals(Runnable::run, faults);
+        this.leaving = new LeavingLogs(logs, locations, services, this::retire);
         logs.onOffline(this::directoryFailed);
     }
 
     /// From now on these threads remove the logs of replicas that leave, and not the one that publishes metadata.
     /// To be called before any metadata is published.
     public void removeLogsOn(Executor background) {
-        removals = new LogRemovals(background, services.faults());
+        leaving.removeOn(background);
     }
 
     /// With several log directories, each gets threads of its own for appends, and one for changes of its replicas. To
@@ -164,7 +155,7 @@ public final class PartitionRegistry implements AutoCloseable {
     /// @param blocked those where a write or read does; their partitions reject requests, those that wait included
     public void setStalled(Set<Path> stalled, Set<Path> blocked) {
         services.writers().forEach((directory, writers) -> writers.setBlocked(blocked.contains(directory)));
-        removals.setBlocked(stalled);
+        leaving.setStalled(stalled);
         for (Partition partition : stalled.isEmpty() ? List.<Partition>of() : onlinePartitions()) {
             // A former leader that keeps its role would give consumers no records and no error.
             partition.mailbox.resumeChange();
@@ -181,11 +172,6 @@ public final class PartitionRegistry implements AutoCloseable {
     /// To be called before any metadata is published.
     public void readTierFrom(RemoteLog remote) {
         services.remote().set(remote);
-    }
-
-    /// The listener is called once a deleted replica's log can no longer change its directory.
-    void onTrashed(Consumer<TopicIdPartition> listener) {
-        onTrashed = listener;
     }
 
     /// Limits what is fetched for replicas that the balancer is adding.
@@ -350,16 +336,12 @@ public final class PartitionRegistry implements AutoCloseable {
             return it;
         }
         if (now instanceof HostedPartition.Online) {
-            delete(id.topicPartition()); // the topic was deleted and made again under its name
+            leaving.delete(id.topicPartition()); // the topic was deleted and made again under its name
         }
         if (now instanceof HostedPartition.Offline) {
             return null;
         }
-        if (!followsRemoval(id)) {
-            openLog(id, registration, settings);
-        } else if (removals.isBlocked(id.topicPartition())
-                || isInStalledTrash(id)
-                || !removals.runBetween(() -> openLog(id, registration, settings))) {
+        if (!leaving.runOnceNameIsFree(id, () -> openLog(id, registration, settings))) {
             openRetries.failed(id.topicPartition());
             hosted.put(
                     id.topicPartition(),
@@ -369,19 +351,7 @@ public final class PartitionRegistry implements AutoCloseable {
         return get(id.topicPartition()) instanceof HostedPartition.Online(Partition it) ? it : null;
     }
 
-    /// Whether an earlier log has to give up the name, or this one has to leave the trash.
-    private boolean followsRemoval(TopicIdPartition id) {
-        TopicPartition name = TrashNames.of(id.topicId(), id.partition());
-        // In the order in which a log passes them.
-        return removals.isPending(id.topicPartition())
-                || trashing.containsKey(name)
-                || removals.isPending(name)
-                || logs.trash().get(id.topicId(), id.partition()) != null;
-    }
-
     private void openLog(TopicIdPartition id, PartitionRegistration registration, TopicSettings settings) {
-        removals.finish(id.topicPartition());
-        finishTrashing(TrashNames.of(id.topicId(), id.partition()));
         if (locations.isInFailedDirectory(id, registration)) {
             LOG.error("The log directory has failed topic={} partition={}", id.topic(), id.partition());
             settle(id, new HostedPartition.Offline("the log directory it is in failed or was not there at the start"));
@@ -408,14 +378,6 @@ public final class PartitionRegistry implements AutoCloseable {
             }
             hosted.put(id.topicPartition(), new HostedPartition.Offline(String.valueOf(e.getMessage())));
         }
-    }
-
-    private boolean isInStalledTrash(TopicIdPartition id) {
-        TopicPartition name = TrashNames.of(id.topicId(), id.partition());
-        return !logs.stalled().isEmpty()
-                && (removals.isBlocked(trashing.getOrDefault(name, name))
-                        || (logs.trash().get(id.topicId(), id.partition()) instanceof PartitionLog log
-                                && logs.stalled().contains(log.logDir())));
     }
 
     /// A corrupt log is not read again while the process runs, so a retry cannot succeed. One that was
@@ -453,153 +415,24 @@ public final class PartitionRegistry implements AutoCloseable {
         return logs.moves().of(copy.log().topicPartition()) == copy;
     }
 
-    void delete(TopicPartition partition) {
-        if (!remove(partition, logs::delete)) {
-            forgetIfInFailedDirectory(partition);
-        }
+    public LeavingLogs leaving() {
+        return leaving;
     }
 
-    /// As [#delete] for a log whose replica has moved away, but only once the store is known to have its uploaded
-    /// records. It is set aside if that cannot be checked. If its name is needed before, the new replica uses it
-    /// again or sets it aside. It need not be open.
-    ///
-    /// @return false, and nothing is done, if the partition has no records in a tier
-    public boolean deleteOnceInTier(PartitionLog log, MetadataImage now) {
-        TopicPartition partition = log.topicPartition();
-        if (now.liveOrTrashed(log.topicId(), partition.partition()) == null
-                || !(now.tiers().pointers(log.topicId()).get(partition.partition()) instanceof TierPointer tier
-                        && tier.hasRecords())) {
-            return false;
-        }
-        CompletableFuture<?> check = services.remote().get() instanceof RemoteLog remote
-                ? remote.checkMovedLog(log, now)
-                : CompletableFuture.failedFuture(new IllegalStateException("this broker has no store"));
-        Consumer<TopicPartition> files = _ -> {
-            if (check.cancel(false)) {
-                return;
-            }
-            if (check.isCompletedExceptionally()) {
-                logs.setAside(partition);
-            } else {
-                logs.delete(partition);
-            }
-        };
-        if (!remove(partition, files, check)) {
-            removals.add(partition, log.logDir(), check, () -> removeFiles(partition, files));
-        }
-        return true;
-    }
-
-    /// As [#delete], but the files are kept as a stray log.
-    void setAside(TopicPartition partition) {
-        if (!remove(partition, logs::setAside)) {
-            forgetIfInFailedDirectory(partition);
-        }
-    }
-
-    /// Touches no file. If the replica is assigned here again, it gets a new log in a directory that works.
-    private void forgetIfInFailedDirectory(TopicPartition partition) {
-        if (logs.get(partition) instanceof PartitionLog log && locations.isOffline(log.logDir())) {
-            removals.finish(partition);
-            addRemoval(partition, () -> removeFiles(partition, logs::setAside));
-        }
-    }
-
-    /// As [#delete], but the log moves to the trash. Also for a log that no replica has opened.
-    void trash(TopicPartition partition, Uuid topicId) {
-        TopicPartition name = TrashNames.of(topicId, partition.partition());
-        if (trashing.putIfAbsent(name, partition) != null) {
-            return;
-        }
-        Consumer<TopicPartition> move = _ -> {
-            try {
-                logs.trash().add(partition);
-            } finally {
-                trashing.remove(name);
-                onTrashed.accept(new TopicIdPartition(topicId, partition));
-            }
-        };
-        if (!remove(partition, move)) {
-            removals.finish(partition);
-            addRemoval(partition, () -> removeFiles(partition, move));
-        }
-    }
-
-    private void finishTrashing(TopicPartition name) {
-        TopicPartition partition = trashing.get(name);
-        if (partition != null) {
-            removals.finish(partition);
-        }
-        removals.finish(name);
-    }
-
-    /// The topic ids of the logs that are in the trash or on their way, by their names there.
-    Map<TopicPartition, Uuid> trashed() {
-        var all = new TreeMap<TopicPartition, Uuid>();
-        trashing.keySet().forEach(name -> all.put(name, Objects.requireNonNull(TrashNames.topicId(name.topic()))));
-        all.putAll(logs.trash().topicIds());
-        return all;
-    }
-
-    /// Deletes a log of the trash, or sets it aside. Removals run in order, so the log has arrived by then.
-    void dropTrashed(TopicPartition name, boolean delete) {
-        addRemoval(name, () -> removeFiles(name, delete ? logs.trash()::purge : logs.trash()::setAside));
-    }
-
-    /// @return whether the replica was online, so that `files` is called
-    private boolean remove(TopicPartition partition, Consumer<TopicPartition> files) {
-        return remove(partition, files, LogRemovals.AT_ONCE);
-    }
-
-    private boolean remove(TopicPartition partition, Consumer<TopicPartition> files, CompletableFuture<?> due) {
+    /// @return the replica, if it was online
+    private @Nullable Partition retire(TopicPartition partition) {
         followed.remove(partition);
         openRetries.remove(partition);
-        HostedPartition gone = hosted.remove(partition);
-        if (gone instanceof HostedPartition.Online(Partition it)) {
-            it.retire(Errors.NOT_LEADER_OR_FOLLOWER);
-            removals.add(partition, directoryOf(partition), due, () -> {
-                // An event loop that is still inside with earlier appends must not find the log locked for an fsync.
-                var _ = it.whilePaused(() -> Boolean.TRUE);
-                removeFiles(partition, files);
-            });
+        if (!(hosted.remove(partition) instanceof HostedPartition.Online(Partition it))) {
+            return null;
         }
-        return gone instanceof HostedPartition.Online;
-    }
-
-    private void addRemoval(TopicPartition name, Runnable removal) {
-        removals.add(name, directoryOf(name), LogRemovals.AT_ONCE, removal);
-    }
-
-    /// @param name of a log, or of one that is in the trash or on its way there
-    private @Nullable Path directoryOf(TopicPartition name) {
-        PartitionLog log = logs.get(trashing.getOrDefault(name, name));
-        if (log == null && TrashNames.topicId(name.topic()) instanceof Uuid topicId) {
-            log = logs.trash().get(topicId, name.partition());
-        }
-        return log == null ? null : log.logDir();
-    }
-
-    private static void removeFiles(TopicPartition partition, Consumer<TopicPartition> files) {
-        try {
-            files.accept(partition);
-        } catch (StorageException | ApiException e) {
-            // A full disk too. The log is a stray then, which the next start looks at.
-            LOG.error(
-                    "Cannot delete the log of topic={} partition={} cause={}",
-                    partition.topic(),
-                    partition.partition(),
-                    e.getMessage());
-        }
+        it.retire(Errors.NOT_LEADER_OR_FOLLOWER);
+        return it;
     }
 
     /// Waits for the replicas to apply their new roles and settings, except on a disk that does not respond.
     void awaitChanges() {
         services.writers().values().forEach(it -> it.changes.awaitProgress());
-    }
-
-    /// Gives the logs that were just deleted or set aside a moment to go.
-    void awaitRemovals() {
-        removals.awaitBriefly();
     }
 
     /// The replica's log was taken away. It gets another one when metadata speaks of it as new.
@@ -625,7 +458,7 @@ public final class PartitionRegistry implements AutoCloseable {
             partition.retire(Errors.NOT_LEADER_OR_FOLLOWER);
         }
         hosted.clear();
-        removals.finishAll();
+        leaving.finishAll();
     }
 
     // --- disks ---

@@ -58,7 +58,7 @@ public final class StrayLogs implements MetadataPublisher {
         this(localId, logs, metadataIsNewer, (_, _) -> false);
     }
 
-    /// @param deletesLater as [PartitionRegistry#deleteOnceInTier]
+    /// @param deletesLater as [LeavingLogs#deleteOnceInTier]
     public StrayLogs(
             int localId,
             LogDirs logs,

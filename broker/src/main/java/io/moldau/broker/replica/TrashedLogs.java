@@ -49,7 +49,7 @@ public final class TrashedLogs implements MetadataPublisher {
         for (TopicPartition partition : candidates) {
             PartitionLog log = unlooked.contains(partition) ? null : logs.get(partition);
             if (log != null && hasLostItsName(log, newImage)) {
-                registry.trash(partition, log.topicId());
+                registry.leaving().trash(partition, log.topicId());
             }
         }
         if (!looked || !delta.touchedTrash().isEmpty()) {
@@ -73,11 +73,11 @@ public final class TrashedLogs implements MetadataPublisher {
     private void dropUnneeded(MetadataDelta delta, MetadataImage image) {
         boolean mayDelete = !image.isRecoveryUnfinished() && !delta.crossesRecovery();
         Set<Uuid> purged = new HashSet<>(image.history().deletedTopics());
-        registry.trashed().forEach((name, topicId) -> {
+        registry.leaving().trashed().forEach((name, topicId) -> {
             if (!isOurs(topicId, name.partition(), image)) {
                 boolean wasPurged = !image.hasLiveOrTrashed(topicId)
                         && (purged.contains(topicId) || delta.base().trash().contains(topicId));
-                registry.dropTrashed(name, mayDelete && wasPurged);
+                registry.leaving().dropTrashed(name, mayDelete && wasPurged);
             }
         });
     }

@@ -85,7 +85,7 @@ class InterruptedMoveTest {
 
     @Test
     void theNextTopicOfThatNameIsAssignedWhereItsLogIs() {
-        partitions.delete(NAME);
+        partitions.leaving().delete(NAME);
         logs.prefer(NAME, A);
 
         publish(RECREATED, registration(C, List.of()));
@@ -102,7 +102,7 @@ class InterruptedMoveTest {
 
     @Test
     void aDeletionWithdrawsTheAnnouncementUntilTheTrashShowsThat() {
-        partitions.trash(NAME, FIRST.topicId());
+        partitions.leaving().trash(NAME, FIRST.topicId());
         publishTrashed(B);
         assertThat(nextRequests()).containsOnly(IDS.get(A));
 
@@ -118,14 +118,14 @@ class InterruptedMoveTest {
         copy.prepare();
         assertThat(logs.moves().finish(copy)).isTrue();
 
-        partitions.trash(NAME, FIRST.topicId());
+        partitions.leaving().trash(NAME, FIRST.topicId());
 
         assertThat(nextRequests()).isEmpty();
     }
 
     @Test
     void aLogInTheTrashIsNotAssignedAwayFromADirectoryThatDoesNotWork() {
-        partitions.trash(NAME, FIRST.topicId());
+        partitions.leaving().trash(NAME, FIRST.topicId());
         failAppendsIn(B);
 
         publishTrashed(B);
@@ -142,7 +142,7 @@ class InterruptedMoveTest {
 
     @Test
     void anUndeleteReportsTheFailedSource() {
-        partitions.trash(NAME, FIRST.topicId());
+        partitions.leaving().trash(NAME, FIRST.topicId());
         failAppendsIn(A);
 
         publish(FIRST, registration(B, List.of()));
@@ -172,7 +172,7 @@ class InterruptedMoveTest {
     void theCopyDoesNotBlockAnUndeleteOfTheReplicaThatWasAddedAgain() throws IOException {
         afterTheSourceFailed(FIRST, List.of(1));
         partitions.online(NAME).log().truncateFullyAndStartAt(1);
-        partitions.trash(NAME, FIRST.topicId());
+        partitions.leaving().trash(NAME, FIRST.topicId());
 
         partitions.becomeFollower(FIRST, registration(B, List.of()), SETTINGS);
 

@@ -252,7 +252,7 @@ public final class ReplicaComponent implements Component {
                 Publishers.Phase.REPLICAS,
                 flushedTopics,
                 new TrashedLogs(partitions, logs),
-                new StrayLogs(config.nodeId(), logs, seen::isCoveredBy, partitions::deleteOnceInTier),
+                new StrayLogs(config.nodeId(), logs, seen::isCoveredBy, partitions.leaving()::deleteOnceInTier),
                 new PartitionChangesPublisher(partitions, flushedTopics::settings),
                 assignments,
                 fetchers,

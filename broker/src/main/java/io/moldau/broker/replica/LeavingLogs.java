@@ -1,0 +1,248 @@
+package io.moldau.broker.replica;
+
+import io.moldau.common.ApiException;
+import io.moldau.common.TopicIdPartition;
+import io.moldau.common.TopicPartition;
+import io.moldau.common.Uuid;
+import io.moldau.log.PartitionLog;
+import io.moldau.log.dir.LogDirs;
+import io.moldau.log.dir.TrashNames;
+import io.moldau.log.storage.StorageException;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.TierPointer;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Deletes, trashes or sets aside the logs of replicas that leave this node, and frees their names for new ones.
+/// Called by the thread that publishes metadata; [LogRemovals] does the work on the files.
+public final class LeavingLogs {
+    private static final Logger LOG = LoggerFactory.getLogger(LeavingLogs.class);
+
+    private final LogDirs logs;
+    private final ReplicaLocations locations;
+    private final Partition.Services services;
+    private final Function<TopicPartition, @Nullable Partition> retire;
+    private volatile LogRemovals removals;
+    private volatile Consumer<TopicIdPartition> onTrashed = _ -> {};
+
+    /// The logs that are on their way to the trash, by their names there.
+    private final Map<TopicPartition, TopicPartition> trashing = new ConcurrentHashMap<>();
+
+    /// @param retire takes a replica out of service, and returns it if it was online
+    LeavingLogs(
+            LogDirs logs,
+            ReplicaLocations locations,
+            Partition.Services services,
+            Function<TopicPartition, @Nullable Partition> retire) {
+        this.logs = logs;
+        this.locations = locations;
+        this.services = services;
+        this.retire = retire;
+        this.removals = new LogRemovals(Runnable::run, services.faults());
+    }
+
+    void removeOn(Executor background) {
+        removals = new LogRemovals(background, services.faults());
+    }
+
+    /// The listener is called once a deleted replica's log can no longer change its directory.
+    void onTrashed(Consumer<TopicIdPartition> listener) {
+        onTrashed = listener;
+    }
+
+    /// Any thread may call it.
+    void setStalled(Set<Path> directories) {
+        removals.setBlocked(directories);
+    }
+
+    /// Completes the removals that concern a replica's log, and then opens it.
+    ///
+    /// @return false, without running `open`, if that would wait for a disk that hangs
+    boolean runOnceNameIsFree(TopicIdPartition id, Runnable open) {
+        if (!followsRemoval(id)) {
+            open.run();
+            return true;
+        }
+        return !removals.isBlocked(id.topicPartition())
+                && !isInStalledTrash(id)
+                && removals.runBetween(() -> {
+                    removals.finish(id.topicPartition());
+                    finishTrashing(TrashNames.of(id.topicId(), id.partition()));
+                    open.run();
+                });
+    }
+
+    /// Whether an earlier log has to give up the name, or this one has to leave the trash.
+    private boolean followsRemoval(TopicIdPartition id) {
+        TopicPartition name = TrashNames.of(id.topicId(), id.partition());
+        // In the order in which a log passes them.
+        return removals.isPending(id.topicPartition())
+                || trashing.containsKey(name)
+                || removals.isPending(name)
+                || logs.trash().get(id.topicId(), id.partition()) != null;
+    }
+
+    private boolean isInStalledTrash(TopicIdPartition id) {
+        TopicPartition name = TrashNames.of(id.topicId(), id.partition());
+        return !logs.stalled().isEmpty()
+                && (removals.isBlocked(trashing.getOrDefault(name, name))
+                        || (logs.trash().get(id.topicId(), id.partition()) instanceof PartitionLog log
+                                && logs.stalled().contains(log.logDir())));
+    }
+
+    void delete(TopicPartition partition) {
+        if (!remove(partition, logs::delete)) {
+            forgetIfInFailedDirectory(partition);
+        }
+    }
+
+    /// As [#delete] for a log whose replica has moved away, but only once the store is known to have its uploaded
+    /// records. It is set aside if that cannot be checked. If its name is needed before, the new replica uses it
+    /// again or sets it aside. It need not be open.
+    ///
+    /// @return false, and nothing is done, if the partition has no records in a tier
+    public boolean deleteOnceInTier(PartitionLog log, MetadataImage now) {
+        TopicPartition partition = log.topicPartition();
+        if (now.liveOrTrashed(log.topicId(), partition.partition()) == null
+                || !(now.tiers().pointers(log.topicId()).get(partition.partition()) instanceof TierPointer tier
+                        && tier.hasRecords())) {
+            return false;
+        }
+        CompletableFuture<?> check = services.remote().get() instanceof RemoteLog remote
+                ? remote.checkMovedLog(log, now)
+                : CompletableFuture.failedFuture(new IllegalStateException("this broker has no store"));
+        Consumer<TopicPartition> files = _ -> {
+            if (check.cancel(false)) {
+                return;
+            }
+            if (check.isCompletedExceptionally()) {
+                logs.setAside(partition);
+            } else {
+                logs.delete(partition);
+            }
+        };
+        if (!remove(partition, files, check)) {
+            removals.add(partition, log.logDir(), check, () -> removeFiles(partition, files));
+        }
+        return true;
+    }
+
+    /// As [#delete], but the files are kept as a stray log.
+    void setAside(TopicPartition partition) {
+        if (!remove(partition, logs::setAside)) {
+            forgetIfInFailedDirectory(partition);
+        }
+    }
+
+    /// Touches no file. If the replica is assigned here again, it gets a new log in a directory that works.
+    private void forgetIfInFailedDirectory(TopicPartition partition) {
+        if (logs.get(partition) instanceof PartitionLog log && locations.isOffline(log.logDir())) {
+            removals.finish(partition);
+            addRemoval(partition, () -> removeFiles(partition, logs::setAside));
+        }
+    }
+
+    /// As [#delete], but the log moves to the trash. Also for a log that no replica has opened.
+    void trash(TopicPartition partition, Uuid topicId) {
+        TopicPartition name = TrashNames.of(topicId, partition.partition());
+        if (trashing.putIfAbsent(name, partition) != null) {
+            return;
+        }
+        Consumer<TopicPartition> move = _ -> {
+            try {
+                logs.trash().add(partition);
+            } finally {
+                trashing.remove(name);
+                onTrashed.accept(new TopicIdPartition(topicId, partition));
+            }
+        };
+        if (!remove(partition, move)) {
+            removals.finish(partition);
+            addRemoval(partition, () -> removeFiles(partition, move));
+        }
+    }
+
+    private void finishTrashing(TopicPartition name) {
+        TopicPartition partition = trashing.get(name);
+        if (partition != null) {
+            removals.finish(partition);
+        }
+        removals.finish(name);
+    }
+
+    /// The topic ids of the logs that are in the trash or on their way, by their names there.
+    Map<TopicPartition, Uuid> trashed() {
+        var all = new TreeMap<TopicPartition, Uuid>();
+        trashing.keySet().forEach(name -> all.put(name, Objects.requireNonNull(TrashNames.topicId(name.topic()))));
+        all.putAll(logs.trash().topicIds());
+        return all;
+    }
+
+    /// Deletes a log of the trash, or sets it aside. Removals run in order, so the log has arrived by then.
+    void dropTrashed(TopicPartition name, boolean delete) {
+        addRemoval(name, () -> removeFiles(name, delete ? logs.trash()::purge : logs.trash()::setAside));
+    }
+
+    /// @return whether the replica was online, so that `files` is called
+    private boolean remove(TopicPartition partition, Consumer<TopicPartition> files) {
+        return remove(partition, files, LogRemovals.AT_ONCE);
+    }
+
+    private boolean remove(TopicPartition partition, Consumer<TopicPartition> files, CompletableFuture<?> due) {
+        Partition it = retire.apply(partition);
+        if (it != null) {
+            removals.add(partition, directoryOf(partition), due, () -> {
+                // An event loop that is still inside with earlier appends must not find the log locked for an fsync.
+                var _ = it.whilePaused(() -> Boolean.TRUE);
+                removeFiles(partition, files);
+            });
+        }
+        return it != null;
+    }
+
+    private void addRemoval(TopicPartition name, Runnable removal) {
+        removals.add(name, directoryOf(name), LogRemovals.AT_ONCE, removal);
+    }
+
+    /// @param name of a log, or of one that is in the trash or on its way there
+    private @Nullable Path directoryOf(TopicPartition name) {
+        PartitionLog log = logs.get(trashing.getOrDefault(name, name));
+        if (log == null && TrashNames.topicId(name.topic()) instanceof Uuid topicId) {
+            log = logs.trash().get(topicId, name.partition());
+        }
+        return log == null ? null : log.logDir();
+    }
+
+    private static void removeFiles(TopicPartition partition, Consumer<TopicPartition> files) {
+        try {
+            files.accept(partition);
+        } catch (StorageException | ApiException e) {
+            // A full disk too. The log is a stray then, which the next start looks at.
+            LOG.error(
+                    "Cannot delete the log of topic={} partition={} cause={}",
+                    partition.topic(),
+                    partition.partition(),
+                    e.getMessage());
+        }
+    }
+
+    /// Gives the logs that were just deleted or set aside a moment to go.
+    void awaitRemovals() {
+        removals.awaitBriefly();
+    }
+
+    void finishAll() {
+        removals.finishAll();
+    }
+}
