@@ -8,13 +8,13 @@ import io.moldau.metadata.message.ChangeBrokerRequest.Action;
 import io.moldau.metadata.message.DrainBlocker;
 import io.moldau.metadata.message.DrainStatusRequest;
 import io.moldau.metadata.message.DrainStatusResponse;
+import io.moldau.ops.report.Picture.LogDir;
 import io.moldau.ops.report.Words;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigResource;
 
@@ -88,15 +88,24 @@ record Drain(Cluster cluster, ToolContext context, int broker) {
     /// A running broker deletes the log of a tiered replica only once it has found its records in the store.
     void awaitTieredLogs() {
         String shown = "";
+        List<String> topics = List.of();
         for (int step = 0; ; step++, context.machine().pause(STEP)) {
-            List<String> topics = tieredTopicsWithLogs();
+            try {
+                topics = tieredTopicsWithLogs();
+            } catch (ToolException e) {
+                // An unreachable broker must remain removable, but not by one failed request after it had such logs.
+                if (topics.isEmpty()) {
+                    context.note(
+                            "The logs of broker " + broker + " were not checked, so keep its disks. " + e.getMessage());
+                }
+            }
             if (topics.isEmpty()) {
                 return;
             }
             if (step == TIER_CHECK_STEPS) {
                 throw new ToolException(
-                        "Broker " + broker + " is drained, but still has logs of the tiered topic " + topics.getFirst()
-                                + ". They may hold records that the store lacks.",
+                        "Broker " + broker + " is drained, but still has logs of the topic " + topics.getFirst()
+                                + ". They may hold records that tiered storage lacks.",
                         "Follow its hazard tier_stalled, if it has one, and run this command again. To remove the"
                                 + " broker anyway, stop it first and keep its disks.");
             }
@@ -104,21 +113,20 @@ record Drain(Cluster cluster, ToolContext context, int broker) {
         }
     }
 
+    /// With those of unknown topics, which may be tiered and in the trash.
     private List<String> tieredTopicsWithLogs() {
-        try {
-            Set<String> topics = cluster.logDirs(broker).stream()
-                    .flatMap(directory -> directory.sizes().keySet().stream())
-                    .map(TopicPartition::topic)
-                    .collect(Collectors.toCollection(TreeSet::new));
-            if (!topics.isEmpty()) {
-                topics.retainAll(cluster.topicNames());
-            }
-            return topics.stream().filter(this::isTiered).toList();
-        } catch (ToolException e) {
-            // An unreachable broker must remain removable.
-            context.note("The logs of broker " + broker + " were not checked, so keep its disks. " + e.getMessage());
-            return List.of();
+        List<LogDir> directories = cluster.logDirs(broker);
+        if (directories.isEmpty()) {
+            throw new ToolException("Its log directories cannot be listed.", "Check that its address is reachable.");
         }
+        List<String> topics = directories.stream()
+                .flatMap(directory -> directory.sizes().keySet().stream())
+                .map(TopicPartition::topic)
+                .distinct()
+                .sorted()
+                .toList();
+        Set<String> known = topics.isEmpty() ? Set.of() : Set.copyOf(cluster.topicNames());
+        return topics.stream().filter(it -> !known.contains(it) || isTiered(it)).toList();
     }
 
     private boolean isTiered(String topic) {

@@ -96,6 +96,26 @@ class BrokerRemoveTest {
     }
 
     @Test
+    void aBrokerStaysWhileItHasALogOfATopicInTheTrash() {
+        var cluster = new Removing(14);
+        var sizes = Map.of(new TopicPartition("deleted", 0), 10L);
+        cluster.logDirs.put(3, List.of(new LogDir("/data", "", 100, 90, false, sizes)));
+
+        assertThat(new Typed(cluster).run("brokers remove 3")).isOne();
+
+        assertThat(cluster.removed).isFalse();
+    }
+
+    @Test
+    void aBrokerWhoseLogsCannotBeListedIsRemovedWithAWarning() {
+        var typed = new Typed(new Removing(14));
+
+        assertThat(typed.run("brokers remove 3")).isZero();
+
+        assertThat(typed.error()).contains("were not checked, so keep its disks");
+    }
+
+    @Test
     void aControllerThatKeepsRunningStaysRegistered() {
         var cluster = new Removing(Integer.MAX_VALUE);
         var typed = new Typed(cluster);
