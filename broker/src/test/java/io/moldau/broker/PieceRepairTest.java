@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +40,6 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// With two replicas, whose segments have different boundaries, the leader uploads lost pieces again.
@@ -137,29 +137,42 @@ class PieceRepairTest {
         }
     }
 
-    /// The new replica would start at the tier's end, because of a released segment or a corrupt batch.
-    @ParameterizedTest
-    @CsvSource({".index, false", ".log, false", ".log, true"})
-    void aReplicaSkipsTheLeadersRecordsOnlyOnceTheTierHasThem(String corruptObject, boolean leaderStays)
-            throws Exception {
+    @Test
+    void aReplicaSkipsTheRecordsOfALeavingLeaderOnlyOnceTheTierHasThem() throws Exception {
         try (TestCluster cluster = twoBrokers();
                 Admin admin = admin(cluster)) {
             produce(cluster, List.of(2), VALUES);
             Await.until("two pieces are uploaded", WAIT, () -> offset(cluster, OffsetSpec.latestTiered()) == 5);
-            List<Path> objects = objects(corruptObject).stream().sorted().toList();
-            Path object = corruptObject.equals(".index") ? objects.getLast() : objects.getFirst();
-            if (corruptObject.equals(".index")) {
-                releaseFirstSegment(cluster);
-            } else {
-                corruptSegment(3);
-            }
-            corrupt(object);
+            Path index = objects(".index").stream().sorted().toList().getLast();
+            releaseFirstSegment(cluster);
+            corrupt(index);
 
-            startMove(admin, leaderStays ? List.of(2, 1) : List.of(1));
+            startMove(admin, List.of(1));
 
-            awaitWaitingMove(cluster, object);
+            awaitWaitingMove(cluster, index);
             assertThat(admin.listPartitionReassignments().reassignments().get()).containsOnlyKeys(ORDERS);
-            Files.delete(object);
+            Files.delete(index);
+            reassign(admin, List.of(1));
+            awaitDeletionOnBroker2(cluster);
+            assertAllRecordsAreRead(cluster);
+        }
+    }
+
+    @ParameterizedTest(name = "the leader stays: {0}")
+    @ValueSource(booleans = {false, true})
+    void theTierIsRepairedBeforeAReplicaSkipsACorruptBatch(boolean leaderStays) throws Exception {
+        try (TestCluster cluster = twoBrokers();
+                Admin admin = admin(cluster)) {
+            produce(cluster, List.of(2), VALUES);
+            Await.until("two pieces are uploaded", WAIT, () -> offset(cluster, OffsetSpec.latestTiered()) == 5);
+            corruptSegment(3);
+            Path piece = objects(".log").stream().sorted().toList().getFirst();
+            byte[] intact = Files.readAllBytes(piece);
+            corrupt(piece);
+
+            reassign(admin, leaderStays ? List.of(2, 1) : List.of(1));
+
+            assertThat(Arrays.equals(Files.readAllBytes(piece), intact)).isTrue();
             reassign(admin, List.of(1));
             awaitDeletionOnBroker2(cluster);
             assertAllRecordsAreRead(cluster);
@@ -205,38 +218,88 @@ class PieceRepairTest {
         }
     }
 
-    @Test
-    void aRemovedFollowerKeepsRecordsThatTheLeaderHasFoundCorruptInTheTier() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"move", "retention", "restart at the tier's end"})
+    void aFollowerRepairsAMarkedPieceBeforeItGivesUpItsRecords(String cause) throws Exception {
         try (TestCluster cluster = twoBrokers();
                 Admin admin = admin(cluster)) {
-            Path piece = corruptWhatOnlyTheFollowerHas(cluster, admin, ".log");
+            corruptWhatOnlyTheFollowerHas(cluster, admin, ".log");
             awaitBlockedConsumer(cluster);
-            cluster.stop(2);
 
-            reassign(admin, List.of(1));
-            cluster.start();
+            switch (cause) {
+                case "move" -> {
+                    reassign(admin, List.of(1));
+                    awaitDeletionOnBroker2(cluster);
+                }
+                case "retention" -> expireLocalSegments(cluster);
+                default -> letBroker2FallBehind(cluster, admin);
+            }
 
-            awaitWaitingMove(cluster, piece);
-            corrupt(piece);
-            awaitDeletionOnBroker2(cluster);
+            assertAllRecordsAreRead(cluster);
         }
     }
 
     @Test
-    void localRetentionKeepsRecordsThatAreKnownToBeCorruptInTheTierUntilALeaderUploadsThem() throws Exception {
+    void aFollowerThatRestartsAtTheTiersEndKeepsACopyOfWhatTheTierHasLost() throws Exception {
         try (TestCluster cluster = twoBrokers();
                 Admin admin = admin(cluster)) {
             Path piece = corruptWhatOnlyTheFollowerHas(cluster, admin, ".log");
-            awaitBlockedConsumer(cluster);
+            corrupt(piece);
+            byte[] records = Files.readAllBytes(piece);
+            Files.delete(piece);
+
+            letBroker2FallBehind(cluster, admin);
+
+            assertThat(cluster.hazards(2).count(Hazard.COMMITTED_RECORDS_AT_RISK))
+                    .isOne();
+            try (var files = LiveFiles.walk(data.resolve("node-2"))) {
+                Path copy = files.filter(it -> it.toString().endsWith("-stray/%020d.log".formatted(3)))
+                        .findAny()
+                        .orElseThrow();
+                assertThat(Arrays.equals(Files.readAllBytes(copy), records)).isTrue();
+            }
+        }
+    }
+
+    /// The follower's segments have two records, so it keeps two of the three in the second piece.
+    @Test
+    void aReplicaThatHasOnlyTheCorruptPartOfAPieceRepairsIt() throws Exception {
+        try (TestCluster cluster = twoBrokers()) {
+            produce(cluster);
+            Await.until("two pieces are uploaded", WAIT, () -> offset(cluster, OffsetSpec.latestTiered()) == 5);
+            configure(cluster, "local.retention.bytes", "500000");
+            Await.until("the follower releases two segments", WAIT, () -> localStart(cluster, 1) == 4);
+            Await.until("the leader releases one", WAIT, () -> localStart(cluster, 2) == 3);
+            cluster.stop(2);
+            Path piece = objects(".log").stream().sorted().toList().getLast();
+            try (var file = new RandomAccessFile(piece.toFile(), "rw")) {
+                file.seek(file.length() - 1_000);
+                file.writeLong(-1);
+            }
+            Files.writeString(
+                    piece.resolveSibling(piece.getFileName().toString().replace(".log", ".corrupt")), "5");
 
             expireLocalSegments(cluster);
 
-            awaitHazardOnBroker2(cluster, "orders-0 keeps its local segments", piece);
-            reassign(admin, List.of(2, 1));
-            awaitLeader(cluster, admin, 2);
-            Await.until("the segments are deleted", WAIT, () -> offset(cluster, OffsetSpec.earliestLocal()) >= 6);
+            Await.until("the segments are deleted", WAIT, () -> localStart(cluster, 1) >= 6);
             assertAllRecordsAreRead(cluster);
         }
+    }
+
+    /// It returns once the leader has released records that it lacks, and is then in sync again.
+    private static void letBroker2FallBehind(TestCluster cluster, Admin admin) throws Exception {
+        configure(cluster, "min.insync.replicas", "1");
+        cluster.stop(2);
+        send(cluster, Collections.nCopies(8, VALUES.getFirst()));
+        Await.until("the leader releases them", WAIT, () -> localStart(cluster, 1) > VALUES.size());
+        cluster.start();
+        Await.until("it restarts at the tier's end", WAIT, () -> localStart(cluster, 2) > VALUES.size());
+        awaitLeader(cluster, admin, 1);
+    }
+
+    private static long localStart(TestCluster cluster, int broker) {
+        var log = cluster.node(broker).logDirs().get(new io.moldau.common.TopicPartition("orders", 0));
+        return Objects.requireNonNull(log).view().localLogStartOffset();
     }
 
     @Test
@@ -308,15 +371,11 @@ class PieceRepairTest {
     }
 
     private static void awaitWaitingMove(TestCluster cluster, Path object) {
-        awaitHazardOnBroker2(cluster, "A move or new replica of orders-0", object);
-    }
-
-    private static void awaitHazardOnBroker2(TestCluster cluster, String text, Path object) {
         Await.until(
                 "a hazard",
                 WAIT,
                 () -> cluster.hazards(2).all().stream()
-                        .anyMatch(it -> it.text().contains(text)
+                        .anyMatch(it -> it.text().contains("A move or new replica of orders-0")
                                 && it.text().contains(object.getFileName().toString())));
     }
 
@@ -378,8 +437,7 @@ class PieceRepairTest {
 
     private static long localStartOfNewReplica(TestCluster cluster, Admin admin) throws Exception {
         reassign(admin, List.of(2, 1));
-        var copy = cluster.node(1).logDirs().get(new io.moldau.common.TopicPartition("orders", 0));
-        return Objects.requireNonNull(copy).view().localLogStartOffset();
+        return localStart(cluster, 1);
     }
 
     private void corruptSegment(int baseOffset) throws Exception {
@@ -409,15 +467,20 @@ class PieceRepairTest {
     }
 
     private static void produce(TestCluster cluster, List<Integer> replicas, List<String> values) throws Exception {
-        try (Admin admin = admin(cluster);
-                var producer = new KafkaProducer<>(
-                        Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers()),
-                        new StringSerializer(),
-                        new StringSerializer())) {
+        try (Admin admin = admin(cluster)) {
             admin.createTopics(List.of(new NewTopic("orders", Map.of(0, replicas))
                             .configs(Map.of("remote.storage.enable", "true"))))
                     .all()
                     .get();
+        }
+        send(cluster, values);
+    }
+
+    private static void send(TestCluster cluster, List<String> values) throws Exception {
+        try (var producer = new KafkaProducer<>(
+                Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers()),
+                new StringSerializer(),
+                new StringSerializer())) {
             for (String value : values) {
                 producer.send(new ProducerRecord<>("orders", value)).get();
             }
@@ -442,7 +505,7 @@ class PieceRepairTest {
                 return values.size() >= VALUES.size();
             });
             // A failure must not print megabytes.
-            assertThat(values)
+            assertThat(values.subList(0, VALUES.size()))
                     .map(String::hashCode)
                     .isEqualTo(VALUES.stream().map(String::hashCode).toList());
         }

@@ -386,7 +386,10 @@ final class FollowerAppends {
     }
 
     /// The tier wins over whatever this log holds.
-    void startAtTier(FollowerTerm term, TierPointer tier, byte[] producers, FollowerCallback callback) {
+    ///
+    /// @param lostOffset as in [RemoteLog.End]
+    void startAtTier(
+            FollowerTerm term, TierPointer tier, byte[] producers, long lostOffset, FollowerCallback callback) {
         stepThatWaits(term, callback, () -> {
             LOG.info(
                     "Restarting the log at the end of its tier partition={} offset={} logEnd={} leader={} leaderEpoch={}",
@@ -395,7 +398,12 @@ final class FollowerAppends {
                     log.view().logEndOffset(),
                     term.leaderId(),
                     term.leaderEpoch());
-            keepAcknowledged(term, tier.endOffset());
+            long lost = Math.max(lostOffset, log.view().localLogStartOffset());
+            if (lostOffset >= 0 && lost < log.logEndOffset()) {
+                partition.services.replication().truncations().keep(log, lost, term);
+            } else {
+                keepAcknowledged(term, tier.endOffset());
+            }
             log.truncateFullyAndStartAt(tier.endOffset(), producers);
             afterCut();
         });

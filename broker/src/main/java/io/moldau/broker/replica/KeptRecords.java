@@ -133,7 +133,7 @@ public final class KeptRecords implements TruncationGuard {
                                 Hazard.COMMITTED_RECORDS_AT_RISK,
                                 COPIES,
                                 "A leader lacked records that may have been acknowledged, after an unclean election or because"
-                                        + " its disk or the metadata was restored from an older copy. Consumers no longer see them. This broker"
+                                        + " its disk or the metadata was restored from an older copy, or because its tier lost them. Consumers no longer see them. This broker"
                                         + " kept them in " + first
                                         + (copies.size() > 1
                                                 ? " and " + (copies.size() - 1) + " more such folders"

@@ -52,8 +52,9 @@ public interface RemoteLog {
     ///
     /// @param batchesEnd the offset after the last batch. Up to 62373bb4 a tier could end in a gap after that
     /// @param producers the producer snapshot; empty if the leader had none
-    record End(long batchesEnd, ByteBuffer producers) {}
+    /// @param lostOffset the first record of the local log that the store should have and lacks; -1 for none
+    record End(long batchesEnd, ByteBuffer producers, long lostOffset) {}
 
-    /// Downloads it.
+    /// Downloads it, and checks the store for the records that the local log would give up.
     CompletableFuture<End> end(Partition partition, TierPointer tier);
 }

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 final class CorruptReads {
     private static final long RECENT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    /// A repair uploads a whole piece, and need not cure it.
+    private static final long REPAIR_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(10);
+
     private record Failure(String cause, long nanos) {}
 
     private final Time time;
@@ -20,6 +23,8 @@ final class CorruptReads {
 
     /// By piece. A marker is written again later, since the sweep of an earlier release deletes it.
     private final Map<String, Long> markedNanos = new ConcurrentHashMap<>();
+
+    private final Map<String, Long> repairedNanos = new ConcurrentHashMap<>();
 
     CorruptReads(Time time) {
         this.time = time;
@@ -39,6 +44,13 @@ final class CorruptReads {
         if (markedNanos.putIfAbsent(marker.piece(), time.nanoseconds()) == null && !marker.write(offset)) {
             markedNanos.remove(marker.piece());
         }
+    }
+
+    /// Whether this broker may try to repair the piece now.
+    boolean takeRepairTurn(String piece) {
+        // Not in expire(), which needs a replica that is in service.
+        repairedNanos.values().removeIf(it -> time.nanoseconds() - it > REPAIR_INTERVAL_NANOS);
+        return repairedNanos.putIfAbsent(piece, time.nanoseconds()) == null;
     }
 
     void expire() {

@@ -44,7 +44,9 @@ record CorruptionMarker(ObjectStore objects, String piece) {
             return switch (e.kind()) {
                 case NOT_FOUND -> OptionalLong.empty();
                 case CORRUPT -> OptionalLong.of(0);
-                case NEWER_FORMAT, SOURCE, DENIED, THROTTLED, UNAVAILABLE, MISCONFIGURED -> throw e;
+                // S3 denies the GET of a missing key if the permission to list is limited to a prefix.
+                case DENIED -> objects.list(key(piece), "", 1).isEmpty() ? OptionalLong.empty() : OptionalLong.of(0);
+                case NEWER_FORMAT, SOURCE, THROTTLED, UNAVAILABLE, MISCONFIGURED -> throw e;
             };
         }
     }

@@ -60,7 +60,13 @@ final class MovedLogCheck {
             return;
         }
         try {
-            verify();
+            boolean resumes = verifiedEnd > 0;
+            verify(/* mayReadRecords= */ true);
+            if (resumes) {
+                // What an earlier attempt verified may have been lost or marked since.
+                verifiedEnd = 0;
+                verify(/* mayReadRecords= */ false);
+            }
             passed.complete(null);
         } catch (StoreException e) {
             tiers.taskErrors.increment();
@@ -76,7 +82,7 @@ final class MovedLogCheck {
         }
     }
 
-    private void verify() throws StoreException {
+    private void verify(boolean mayReadRecords) throws StoreException {
         MetadataImage published = node.image();
         image = published.offset() > image.offset() ? published : image;
         int index = log.topicPartition().partition();
@@ -88,10 +94,11 @@ final class MovedLogCheck {
         long from = Math.max(verifiedEnd, Math.max(tier.startOffset(), view.localLogStartOffset()));
         long to = Math.min(tier.endOffset(), view.logEndOffset());
         // A corrupt batch makes new replicas skip records that local retention would have kept, possibly for good.
-        boolean readsRecords = log.damages().stream().anyMatch(it -> it.ofRecords() && it.fromOffset() < to);
+        boolean readsRecords =
+                mayReadRecords && log.damages().stream().anyMatch(it -> it.ofRecords() && it.fromOffset() < to);
         String prefix = TierNames.partition(image.tiers().storeId(), log.topicId(), index);
         if (from < to) {
-            new TierObjects(tiers.objects(), prefix, tier).verify(from, to, readsRecords, end -> {
+            new DeletionCheck(tiers, log, prefix, tier).verify(from, to, readsRecords, end -> {
                 verifiedEnd = end;
                 return !passed.isDone();
             });

@@ -1,17 +1,14 @@
 package io.moldau.broker.component.tier;
 
 import io.moldau.broker.component.tier.TierManifest.Piece;
-import io.moldau.log.piece.PieceIndex;
 import io.moldau.log.piece.Pieces;
 import io.moldau.log.store.ObjectStore;
 import io.moldau.log.store.StoreException;
 import io.moldau.metadata.image.TierPointer;
-import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
-import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Checks that the store has what a committed pointer leads to. The marker does not show that: `moldau store adopt`
@@ -23,35 +20,6 @@ record TierObjects(ObjectStore objects, String prefix, TierPointer tier) {
 
     /// @param endOffset of the records that depend on the object
     record Needed(String name, long size, long endOffset) {}
-
-    /// Reads the manifest, and the index and last byte of each piece with records from `from` to `to`.
-    ///
-    /// @param readsRecords whether it also downloads the pieces, and verifies their checksums
-    /// @param verified receives the end of each piece that the store has, in order; false ends the check
-    void verify(long from, long to, boolean readsRecords, LongPredicate verified) throws StoreException {
-        long end = tier.endOffset();
-        boolean isPiece = false;
-        try {
-            for (Piece piece : piecesFrom(TierManifest.of(objects, prefix, tier), from)) {
-                end = piece.endOffset();
-                isPiece = true;
-                PieceIndex index = Pieces.index(objects, prefix + piece.name());
-                if (readsRecords) {
-                    for (PieceIndex.Chunk chunk : index.chunks()) {
-                        Pieces.read(objects, prefix + piece.name(), chunk, ByteBuffer.allocate(chunk.size()));
-                    }
-                } else if (piece.sizeInBytes() > 0) {
-                    String key = Pieces.recordsKey(prefix + piece.name());
-                    objects.get(key, piece.sizeInBytes() - 1, ByteBuffer.allocate(1));
-                }
-                if (!verified.test(end) || end >= to) {
-                    return;
-                }
-            }
-        } catch (StoreException e) {
-            throw TierLeader.isLoss(e) ? new StoreException(e.kind(), e.getMessage() + remedy(end, isPiece), e) : e;
-        }
-    }
 
     /// Lists the partition's objects.
     ///
@@ -93,7 +61,7 @@ record TierObjects(ObjectStore objects, String prefix, TierPointer tier) {
                 + " with DeleteRecords, which also deletes their local copies.";
     }
 
-    private static List<Piece> piecesFrom(TierManifest manifest, long offset) {
+    static List<Piece> piecesFrom(TierManifest manifest, long offset) {
         return manifest.pieces()
                 .subList(manifest.pieceFor(offset), manifest.pieces().size());
     }

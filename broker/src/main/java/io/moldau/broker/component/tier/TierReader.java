@@ -373,7 +373,9 @@ public final class TierReader implements RemoteLog {
             }
         };
         try {
-            return CompletableFuture.supplyAsync(download, threads);
+            return CompletableFuture.supplyAsync(download, threads)
+                    .thenCompose(end -> tiers.findLostOffset(partition, tier)
+                            .thenApply(lost -> new End(end.batchesEnd(), end.producers(), lost)));
         } catch (RejectedExecutionException stopping) {
             // These threads end before the fetchers do.
             return CompletableFuture.failedFuture(stopping);
@@ -390,7 +392,7 @@ public final class TierReader implements RemoteLog {
         long batchesEnd = index.chunks().isEmpty()
                 ? index.baseOffset()
                 : index.chunks().getLast().endOffset();
-        return new End(batchesEnd, last.producerSnapshot());
+        return new End(batchesEnd, last.producerSnapshot(), -1);
     }
 
     private ApiException failed(Partition partition, StoreException e) {

@@ -2,8 +2,10 @@ package io.moldau.broker.component.tier;
 
 import io.moldau.broker.component.NodeContext;
 import io.moldau.broker.replica.Partition;
+import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
+import io.moldau.log.LogView;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.store.ObjectStore;
 import io.moldau.log.store.StoreException;
@@ -19,8 +21,10 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,6 +66,39 @@ public final class TierStore {
 
     CompletableFuture<Void> checkMovedLog(PartitionLog log, @Nullable MetadataImage image) {
         return new MovedLogCheck(node, this, moveThreads, log, image == null ? node.image() : image).start();
+    }
+
+    /// The first uploaded record of the local log that is missing or corrupt in the store; -1 for none. It fails if
+    /// the store is unavailable.
+    CompletableFuture<Long> findLostOffset(Partition partition, TierPointer tier) {
+        LogView view = partition.log().view();
+        var verified = new AtomicLong(Math.max(tier.startOffset(), view.localLogStartOffset()));
+        long to = Math.min(tier.endOffset(), view.logEndOffset());
+        if (verified.get() >= to) {
+            return CompletableFuture.completedFuture(-1L);
+        }
+        var check = new DeletionCheck(this, partition.log(), prefix(partition), tier);
+        Supplier<Long> find = () -> {
+            try {
+                check.verify(
+                        verified.get(),
+                        to,
+                        /* readsRecords= */ false,
+                        end -> {
+                            verified.set(end);
+                            return true;
+                        });
+                return -1L;
+            } catch (StoreException e) {
+                taskErrors.increment();
+                LOG.warn("The tier's check failed partition={}: {}", partition.topicPartition(), e.getMessage());
+                if (!TierLeader.isLoss(e)) {
+                    throw new ApiException(Errors.KAFKA_STORAGE_ERROR, String.valueOf(e.getMessage()), e);
+                }
+                return verified.get();
+            }
+        };
+        return CompletableFuture.supplyAsync(find, moveThreads);
     }
 
     String prefix(Partition partition) {

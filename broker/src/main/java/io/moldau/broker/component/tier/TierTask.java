@@ -326,7 +326,7 @@ final class TierTask implements Task {
     /// leader's step, which may repair it.
     private long verifiedEnd(Partition partition, TierPointer tier, long from, long to) {
         var verified = new AtomicLong(Math.max(from, tier.startOffset()));
-        var stored = new TierObjects(tiers.objects(), tiers.prefix(partition), tier);
+        var stored = new DeletionCheck(tiers, partition.log(), tiers.prefix(partition), tier);
         try {
             if (verified.get() < to) {
                 stored.verify(
