@@ -131,6 +131,7 @@ public record PartitionTier(Partition partition) {
                 && partition.handover.delays(
                         fetch.brokerId(),
                         isLostLocally(fetch.offset()),
+                        partition.services.time().nanoseconds(),
                         () -> remote.checkMovedLog(partition.log(), null));
     }
 

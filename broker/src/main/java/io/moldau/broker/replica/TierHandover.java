@@ -2,6 +2,7 @@ package io.moldau.broker.replica;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -9,9 +10,13 @@ import org.jspecify.annotations.Nullable;
 /// follower replaces the leader or skips them because of a corrupt batch. Until then the leader keeps serving them,
 /// and can upload lost pieces again. Thread-safe.
 final class TierHandover {
+    /// A follower that needs the check repeats its fetch much sooner.
+    private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private List<Integer> adding = List.of();
     private boolean leaderIsRemoved;
     private @Nullable CompletableFuture<?> check;
+    private long lastUseNanos;
 
     /// Each reassignment needs a check of its own.
     synchronized void update(List<Integer> nowAdding, boolean removesLeader) {
@@ -23,13 +28,15 @@ final class TierHandover {
     }
 
     /// @param start begins the check, which a move that copies all records does not need
-    synchronized boolean delays(int followerId, boolean skipsCorrupt, Supplier<CompletableFuture<?>> start) {
+    synchronized boolean delays(
+            int followerId, boolean skipsCorrupt, long nowNanos, Supplier<CompletableFuture<?>> start) {
         if (!skipsCorrupt && !(leaderIsRemoved && adding.contains(followerId))) {
             return false;
         }
-        if (check == null) {
+        if (check == null || (check.isDone() && nowNanos - lastUseNanos > IDLE_NANOS)) {
             check = start.get();
         }
+        lastUseNanos = nowNanos;
         return !check.isDone();
     }
 

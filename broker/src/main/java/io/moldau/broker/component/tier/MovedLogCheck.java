@@ -115,10 +115,9 @@ final class MovedLogCheck {
                             Hazard.TIER_STALLED,
                             subject,
                             "A move or new replica of " + log.topicPartition() + " waits, because " + subject
-                                    + " may have the only intact copy of records. Keep this disk. "
-                                    + failures.lastCause()
-                                    + " A leader that has the records uploads a corrupt object again once you move it"
-                                    + " out of the store.");
+                                    + " may have the only intact copy of records. Keep this disk. A leader that"
+                                    + " has the records uploads a corrupt .index object again once you move it out of"
+                                    + " the store. " + failures.lastCause());
         }
     }
 }

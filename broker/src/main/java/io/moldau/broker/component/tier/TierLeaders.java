@@ -72,8 +72,9 @@ final class TierLeaders {
                 stalled.add(partition.topicPartition() + " has unreadable records: " + missing);
             } else if (tiers.corruptReads.causeIn(() -> tiers.prefix(partition)) instanceof String cause) {
                 stalled.add(partition.topicPartition() + " blocks a consumer or a new replica: " + cause
-                        + " Restore that object. If the leader still has those records, move the object out of the"
-                        + " store instead, and it is uploaded again; if a follower has them, make it the leader first."
+                        + " Restore that object. If a follower still has those records, make it the leader, which"
+                        + " serves them. A leader that has a whole piece uploads its .index object again once you"
+                        + " move that out of the store."
                         + " As a last resort, move consumers past its records, or give them up with DeleteRecords.");
             }
         }
