@@ -420,7 +420,7 @@ class MovedTierTest {
 
     /// In the order of their upload.
     private List<Path> objects(String suffix) throws Exception {
-        try (var files = LiveFiles.walk(data.resolve("new"))) {
+        try (var files = LiveFiles.objects(data.resolve("new"))) {
             return files.filter(it -> it.toString().endsWith(suffix)).sorted().toList();
         }
     }

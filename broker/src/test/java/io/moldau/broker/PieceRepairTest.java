@@ -526,7 +526,7 @@ class PieceRepairTest {
     }
 
     private List<Path> objects(String... suffixes) throws Exception {
-        try (var files = LiveFiles.walk(data.resolve("store"))) {
+        try (var files = LiveFiles.objects(data.resolve("store"))) {
             return files.filter(it -> Stream.of(suffixes).anyMatch(it.toString()::endsWith))
                     .toList();
         }

@@ -560,7 +560,7 @@ class RestoredTierTest {
     }
 
     private List<Path> objects(String suffix) throws Exception {
-        try (var files = LiveFiles.walk(data.resolve("store"))) {
+        try (var files = LiveFiles.objects(data.resolve("store"))) {
             return files.filter(it -> it.toString().endsWith(suffix)).toList();
         }
     }

@@ -14,6 +14,11 @@ public final class LiveFiles {
 
     private LiveFiles() {}
 
+    /// The files of a `file:` store without its unfinished uploads, whose names end like those of their objects.
+    public static Stream<Path> objects(Path store) throws IOException {
+        return walk(store).filter(it -> !String.valueOf(it.getFileName()).startsWith(".upload-"));
+    }
+
     /// As [Files#walk], but omits an entry that disappears while it is listed instead of failing.
     public static Stream<Path> walk(Path top) throws IOException {
         Stream.Builder<Path> found = Stream.builder();
