@@ -3,6 +3,7 @@ package io.moldau.broker.coordinator.group;
 import io.moldau.broker.coordinator.runtime.Completion;
 import io.moldau.broker.coordinator.runtime.CoordinatorRecord;
 import io.moldau.broker.coordinator.runtime.CoordinatorResult;
+import io.moldau.broker.coordinator.runtime.RecoverySkips;
 import io.moldau.broker.coordinator.runtime.Reply;
 import io.moldau.broker.coordinator.runtime.ShardMemory;
 import io.moldau.broker.coordinator.runtime.Timeline;
@@ -84,6 +85,7 @@ final class CommittedOffsets {
     /// Deleted topics whose offsets have no committed tombstones yet. Those offsets are not served.
     private final Set<Uuid> deletedTopics = new HashSet<>();
 
+    private final RecoverySkips skips = new RecoverySkips();
     private final LostOffsets lost = new LostOffsets();
     private final Supplier<MetadataImage> image;
     private long commits;
@@ -588,6 +590,16 @@ final class CommittedOffsets {
     void findLost(MetadataImage atElection) {
         for (var groupId : groupsWithOffsets()) {
             forEachOffset(groupId, (partition, offset) -> lost.check(partition, offset, atElection));
+        }
+    }
+
+    /// Notes the offsets from before a recovery whose partitions were created after it.
+    void onEpoch(int leaderEpoch) {
+        MetadataImage now = image.get();
+        if (skips.passesRecovery(leaderEpoch, now)) {
+            for (var groupId : groupsWithOffsets()) {
+                forEachOffset(groupId, (partition, offset) -> lost.checkEarlier(partition, offset, now));
+            }
         }
     }
 

@@ -491,7 +491,7 @@ public final class GroupCoordinator {
     /// @param atElection has the election; the node's image may not yet
     void elected(int partition, int leaderEpoch, MetadataImage atElection) {
         runtime.elected(partition, leaderEpoch, shard -> {
-            shard.findLostOffsets(atElection);
+            shard.findLostOffsets(leaderEpoch, atElection);
             return removeOrphanedOffsets(shard);
         });
     }

@@ -357,7 +357,8 @@ public final class GroupShard implements CoordinatorShard {
     }
 
     /// To be called after the load, before any commit.
-    void findLostOffsets(MetadataImage atElection) {
+    void findLostOffsets(int leaderEpoch, MetadataImage atElection) {
+        offsets.onEpoch(leaderEpoch);
         offsets.findLost(atElection);
     }
 
@@ -584,6 +585,11 @@ public final class GroupShard implements CoordinatorShard {
     @Override
     public void replayEndTransaction(long producerId, short producerEpoch, boolean committed) {
         offsets.replayEndTransaction(producerId, committed);
+    }
+
+    @Override
+    public void onLoading(int leaderEpoch) {
+        offsets.onEpoch(leaderEpoch);
     }
 
     @Override

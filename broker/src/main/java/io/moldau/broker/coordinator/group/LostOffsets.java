@@ -1,5 +1,6 @@
 package io.moldau.broker.coordinator.group;
 
+import io.moldau.broker.coordinator.runtime.RecoverySkips;
 import io.moldau.common.TopicPartition;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
@@ -18,11 +19,23 @@ final class LostOffsets {
     /// @return whether the offset is lost, by that metadata or by an earlier check
     boolean check(TopicPartition partition, CommittedOffset offset, MetadataImage image) {
         if (image.topics().topic(partition.topic()) instanceof TopicImage topic
-                && topic.partition(partition.partition()) == null
-                && partition.equals(new TrashedOffsets(image, Map.of()).home(partition, offset))) {
-            found.add(offset);
+                && topic.partition(partition.partition()) == null) {
+            addIfOfThatTopic(partition, offset, image);
         }
         return contains(offset);
+    }
+
+    /// For an offset that was committed before the recovery.
+    void checkEarlier(TopicPartition partition, CommittedOffset offset, MetadataImage image) {
+        if (RecoverySkips.isCreatedSince(image.topics().partition(partition))) {
+            addIfOfThatTopic(partition, offset, image);
+        }
+    }
+
+    private void addIfOfThatTopic(TopicPartition partition, CommittedOffset offset, MetadataImage image) {
+        if (partition.equals(new TrashedOffsets(image, Map.of()).home(partition, offset))) {
+            found.add(offset);
+        }
     }
 
     boolean contains(CommittedOffset offset) {

@@ -113,6 +113,7 @@ public final class ShareCoordinator implements AutoCloseable {
                         offset -> pruner.deleteBefore(partition, offset),
                         done -> fsync.fsync(partition, done),
                         () -> uncleanEpoch(image.get(), partition),
+                        image,
                         memory),
                 services);
     }
@@ -201,10 +202,7 @@ public final class ShareCoordinator implements AutoCloseable {
     void elected(int partition, int leaderEpoch, MetadataImage atElection) {
         // Topics may have gone while nobody coordinated. A partition that a recovery of the quorum has taken back may
         // be added again during the load, and must not get its old start.
-        runtime.elected(
-                partition,
-                leaderEpoch,
-                shard -> shard.forgetAllBut((topicId, index) -> atElection.liveOrTrashed(topicId, index) != null));
+        runtime.elected(partition, leaderEpoch, shard -> shard.forgetLostPartitions(leaderEpoch, atElection));
     }
 
     /// This node leads the partition no longer.

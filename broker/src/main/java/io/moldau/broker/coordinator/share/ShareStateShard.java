@@ -22,6 +22,7 @@ import io.moldau.common.ApiError;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
 import io.moldau.common.memory.Claim;
+import io.moldau.metadata.image.MetadataImage;
 import io.moldau.wire.message.DeleteShareGroupStateRequestData;
 import io.moldau.wire.message.DeleteShareGroupStateResponseData;
 import io.moldau.wire.message.InitializeShareGroupStateRequestData;
@@ -40,6 +41,7 @@ import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The share coordinator for one partition of `__share_group_state`: begins, changes, tells and ends what share
@@ -68,13 +70,21 @@ final class ShareStateShard implements CoordinatorShard {
     private final ShardMemory memory;
     private final NeededOffsets needed = new NeededOffsets();
     private final LostStarts lostStarts;
+    private final LostStates lostStates;
 
     /// Whether anything was written since the last cold snapshots but these.
     private boolean grown;
 
     /// @param prune is told below which offset the log is not needed
     ShareStateShard(ShareCoordinatorConfig config, Partitions partitions, LongConsumer prune) {
-        this(config, partitions, prune, Runnable::run, () -> 0, CoordinatorMemory.unlimited());
+        this(
+                config,
+                partitions,
+                prune,
+                Runnable::run,
+                () -> 0,
+                () -> MetadataImage.EMPTY,
+                CoordinatorMemory.unlimited());
     }
 
     /// @param fsync has the log fsynced, and then runs its argument on any thread
@@ -85,7 +95,9 @@ final class ShareStateShard implements CoordinatorShard {
             LongConsumer prune,
             Consumer<Runnable> fsync,
             IntSupplier uncleanEpoch,
+            Supplier<MetadataImage> image,
             CoordinatorMemory nodeMemory) {
+        this.lostStates = new LostStates(image);
         this.lostStarts = new LostStarts(uncleanEpoch);
         this.fsync = fsync;
         this.memory = new ShardMemory(nodeMemory);
@@ -409,14 +421,21 @@ final class ShareStateShard implements CoordinatorShard {
 
     /// Ends what is remembered of topics that are gone.
     CoordinatorResult forgetDeletedTopics() {
-        return forgetAllBut(partitions);
+        return forget(key -> !partitions.exist(key.topicId(), key.partition()));
     }
 
-    CoordinatorResult forgetAllBut(Partitions kept) {
+    /// The first operation after the load.
+    CoordinatorResult forgetLostPartitions(int leaderEpoch, MetadataImage atElection) {
+        lostStates.onEpoch(leaderEpoch, states::entries);
+        return forget(
+                key -> lostStates.contains(key) || atElection.liveOrTrashed(key.topicId(), key.partition()) == null);
+    }
+
+    private CoordinatorResult forget(Predicate<SharePartitionKey> isGone) {
         var out = new CoordinatorResult.Builder().splittable();
         for (var entry : states.entries()) {
             var key = entry.getKey();
-            if (!kept.exist(key.topicId(), key.partition())) {
+            if (isGone.test(key)) {
                 out.write(ShareRecords.tombstone(key));
             }
         }
@@ -464,6 +483,7 @@ final class ShareStateShard implements CoordinatorShard {
     @Override
     public void onLoading(int leaderEpoch) {
         lostStarts.loading(leaderEpoch);
+        lostStates.onEpoch(leaderEpoch, states::entries);
     }
 
     @Override
@@ -473,6 +493,7 @@ final class ShareStateShard implements CoordinatorShard {
                 var key = ShareRecords.key(snapshot);
                 var value = (ShareSnapshotValue) record.value();
                 needed.written(timeline.sequence(), key, value == null);
+                lostStates.replaced(key);
                 if (value == null) {
                     states.remove(key);
                     lostStarts.deleted(key);

@@ -5,9 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
+import io.moldau.metadata.record.MetadataRecord;
+import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.metadata.record.RecoveryRecord;
 import io.moldau.wire.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Commits, fetches, deletions and expiry of offsets.
 class CommittedOffsetsTest {
@@ -259,13 +266,43 @@ class CommittedOffsetsTest {
         assertThat(it.committed("t", 1)).isEqualTo(7);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "true, 9000, 0, -1",
+        // The partition has had the recovery's skip too.
+        "true, 9000, 9000, 7",
+        // An ordinary election, a skip to another block, and a finished recovery.
+        "true, 6, 0, 7",
+        "true, 65536, 0, 7",
+        "false, 9000, 0, 7"
+    })
+    void anOffsetFromBeforeARecoveryIsDeletedIfItsPartitionIsNewer(
+            boolean unfinished, int coordinatorEpoch, int partitionEpoch, long expected) {
+        Uuid id = it.topic("t", 1);
+        it.shard().onLoading(5);
+        commitSeven(id, 0);
+        var partition = Objects.requireNonNull(it.image().topics().partition(id, 0));
+        it.change(List.of(
+                MetadataRecords.of(partition.toRecord(MetadataRecords.id(id), 0).toBuilder()
+                        .setLeaderEpoch(partitionEpoch)
+                        .build()),
+                MetadataRecord.newBuilder()
+                        .setRecovery(RecoveryRecord.newBuilder().setUnfinished(unfinished))
+                        .build()));
+
+        it.shard().findLostOffsets(coordinatorEpoch, it.image());
+        it.run(it.shard().removeOrphanedOffsets(_ -> id));
+
+        assertThat(it.committed("t", 0)).isEqualTo(expected);
+    }
+
     private Uuid loadLostPartitionThatIsAddedAgain() {
         Uuid id = it.topic("t", 1);
         var atElection = it.image();
         commitSeven(id, 0);
         commitSeven(id, 1);
         it.topic("t", 2);
-        it.shard().findLostOffsets(atElection);
+        it.shard().findLostOffsets(0, atElection);
         return id;
     }
 

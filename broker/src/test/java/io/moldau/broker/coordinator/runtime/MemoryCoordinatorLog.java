@@ -80,6 +80,7 @@ public final class MemoryCoordinatorLog implements CoordinatorLog {
             } else {
                 var header = RecordBatch.at(batch);
                 header.setBaseOffset(logEndOffset);
+                header.setPartitionLeaderEpoch(epoch);
                 last = header.lastOffset();
                 logEndOffset = last + 1;
                 batches.add(batch);

@@ -13,6 +13,8 @@ import io.moldau.common.Errors;
 import io.moldau.common.FaultHandler;
 import io.moldau.common.acl.AclOperation;
 import io.moldau.common.time.HashedWheelTimer;
+import io.moldau.metadata.record.MetadataRecord;
+import io.moldau.metadata.record.RecoveryRecord;
 import io.moldau.testing.MockTime;
 import io.moldau.wire.message.InitializeShareGroupStateResponseData;
 import io.moldau.wire.protocol.Message;
@@ -123,6 +125,22 @@ class ShareCoordinatorTest {
         log.electedAt(5);
 
         two.elected(0, 5, new TestMetadata().topic("t", 1).publish().cache().image());
+
+        assertThat(ask(two, ShareStateApi.SUMMARY, requests.summary()).startOffset())
+                .isEqualTo(-1);
+    }
+
+    @Test
+    void aStateFromBeforeARecoveryIsDeletedIfItsPartitionIsNewer() {
+        elect(one, 4);
+        ask(one, ShareStateApi.INITIALIZE, requests.initialize(3, 10));
+        one.resigned(0);
+        var recovery = RecoveryRecord.newBuilder().setUnfinished(true);
+        metadata.add(List.of(MetadataRecord.newBuilder().setRecovery(recovery).build()))
+                .publish();
+        log.electedAt(9_000);
+
+        elect(two, 9_000);
 
         assertThat(ask(two, ShareStateApi.SUMMARY, requests.summary()).startOffset())
                 .isEqualTo(-1);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.broker.coordinator.runtime.CoordinatorMemory;
 import io.moldau.broker.coordinator.runtime.ShardHarness;
 import io.moldau.common.Uuid;
+import io.moldau.metadata.image.MetadataImage;
 import io.moldau.wire.protocol.Message;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -53,6 +54,7 @@ final class ShareHarness {
                         offset -> needed = offset,
                         done -> fsync.accept(done),
                         () -> 0,
+                        () -> MetadataImage.EMPTY,
                         CoordinatorMemory.unlimited()),
                 new ShareRecordDecoder(),
                 (shard, now) -> shard.forgetDeletedTopics());

@@ -8,6 +8,7 @@ import io.moldau.ops.chaos.cluster.ClusterPlan;
 import io.moldau.ops.chaos.cluster.Subject;
 import io.moldau.ops.chaos.cluster.Volumes;
 import io.moldau.ops.node.Ran;
+import io.moldau.testing.Await;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
 import java.io.IOException;
@@ -25,6 +26,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Controllers are destroyed under acks=all load, and `moldau quorum recover` brings the cluster back.
 @Timeout(600)
@@ -122,8 +125,9 @@ class QuorumRecoveryIT {
         }
     }
 
-    @Test
-    void anAddedPartitionThatIsLostLeavesNoOffsetsOrTransactions() throws Exception {
+    @ParameterizedTest(name = "added again at once: {0}")
+    @ValueSource(booleans = {false, true})
+    void anAddedPartitionThatIsLostLeavesNoOffsetsOrTransactions(boolean addsAtOnce) throws Exception {
         var kept = new TopicPartition(TOPIC, 0);
         var lost = new TopicPartition(TOPIC, 1);
         var transactional = Map.<String, Object>of("transactional.id", "writer");
@@ -158,6 +162,9 @@ class QuorumRecoveryIT {
                     .succeeded();
             useBootstrapServers(drill, 1, 9);
             drill.launch(9, 1);
+            if (addsAtOnce) {
+                retryAddingPartition(drill);
+            }
             drill.awaitReady(9, 1);
 
             try (var admin = drill.admin();
@@ -169,13 +176,27 @@ class QuorumRecoveryIT {
                                 .get()
                                 .equals(Map.of(kept, new OffsetAndMetadata(1))));
                 next.initTransactions();
-                addPartition(drill);
+                if (!addsAtOnce) {
+                    addPartition(drill);
+                }
                 next.beginTransaction();
                 var sent = next.send(new ProducerRecord<>(TOPIC, 1, "k", "new"));
                 next.commitTransaction();
                 assertThat(sent.get().offset()).isZero();
             }
             drill.assertKept(TOPIC);
+        }
+    }
+
+    /// Without a pause, so that a coordinator's election and the new partition can arrive in one batch of metadata.
+    private static void retryAddingPartition(Drill drill) throws Exception {
+        try (var admin = drill.admin()) {
+            Await.whileTrue(() -> admin.createPartitions(Map.of(TOPIC, NewPartitions.increaseTo(2)))
+                    .all()
+                    .toCompletionStage()
+                    .handle((_, failure) -> failure != null)
+                    .toCompletableFuture()
+                    .join());
         }
     }
 
