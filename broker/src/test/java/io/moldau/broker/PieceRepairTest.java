@@ -276,14 +276,39 @@ class PieceRepairTest {
                 file.seek(file.length() - 1_000);
                 file.writeLong(-1);
             }
-            Files.writeString(
-                    piece.resolveSibling(piece.getFileName().toString().replace(".log", ".corrupt")), "5");
+            mark(piece, 5);
 
             expireLocalSegments(cluster);
 
             Await.until("the segments are deleted", WAIT, () -> localStart(cluster, 1) >= 6);
             assertAllRecordsAreRead(cluster);
         }
+    }
+
+    @Test
+    void aChunkThatBeginsBelowTheLogStartIsRepaired() throws Exception {
+        try (TestCluster cluster = twoBrokers();
+                Admin admin = admin(cluster)) {
+            produce(cluster, List.of(2), VALUES);
+            Await.until("two pieces are uploaded", WAIT, () -> offset(cluster, OffsetSpec.latestTiered()) == 5);
+            admin.deleteRecords(Map.of(ORDERS, RecordsToDelete.beforeOffset(1)))
+                    .all()
+                    .get();
+            Path piece = objects(".log").stream().sorted().toList().getFirst();
+            byte[] intact = Files.readAllBytes(piece);
+            corrupt(piece);
+            mark(piece, 0);
+
+            expireLocalSegments(cluster);
+
+            Await.until("the segments are deleted", WAIT, () -> localStart(cluster, 2) >= 6);
+            assertThat(Arrays.equals(Files.readAllBytes(piece), intact)).isTrue();
+        }
+    }
+
+    private static void mark(Path piece, long offset) throws Exception {
+        Files.writeString(
+                piece.resolveSibling(piece.getFileName().toString().replace(".log", ".corrupt")), "" + offset);
     }
 
     /// It returns once the leader has released records that it lacks, and is then in sync again.

@@ -24,6 +24,7 @@ final class CorruptReads {
     /// By piece. A marker is written again later, since the sweep of an earlier release deletes it.
     private final Map<String, Long> markedNanos = new ConcurrentHashMap<>();
 
+    private final Map<CorruptionMarker, Long> unwritten = new ConcurrentHashMap<>();
     private final Map<String, Long> repairedNanos = new ConcurrentHashMap<>();
 
     CorruptReads(Time time) {
@@ -42,8 +43,16 @@ final class CorruptReads {
     /// Blocks, unless it has written the marker recently.
     void mark(CorruptionMarker marker, long offset) {
         if (markedNanos.putIfAbsent(marker.piece(), time.nanoseconds()) == null && !marker.write(offset)) {
-            markedNanos.remove(marker.piece());
+            unwritten.put(marker, offset);
         }
+    }
+
+    /// Writes the partition's markers that the store has refused. Blocks.
+    void retryMarkers(Supplier<String> prefix) {
+        unwritten
+                .entrySet()
+                .removeIf(it -> it.getKey().piece().startsWith(prefix.get())
+                        && it.getKey().write(it.getValue()));
     }
 
     /// Whether this broker may try to repair the piece now.
@@ -51,6 +60,10 @@ final class CorruptReads {
         // Not in expire(), which needs a replica that is in service.
         repairedNanos.values().removeIf(it -> time.nanoseconds() - it > REPAIR_INTERVAL_NANOS);
         return repairedNanos.putIfAbsent(piece, time.nanoseconds()) == null;
+    }
+
+    void returnRepairTurn(String piece) {
+        repairedNanos.remove(piece);
     }
 
     void expire() {

@@ -11,6 +11,8 @@ import io.moldau.metadata.image.TierPointer;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.LongPredicate;
 import org.slf4j.Logger;
@@ -22,6 +24,7 @@ import org.slf4j.LoggerFactory;
 /// @param prefix of the partition
 record DeletionCheck(TierStore tiers, PartitionLog log, String prefix, TierPointer tier) {
     private static final Logger LOG = LoggerFactory.getLogger(DeletionCheck.class);
+    private static final long ABSENT = -1;
 
     /// Reads the manifest, and the index and last byte of each piece with records from `from` to `to`. Of a piece
     /// with a [CorruptionMarker] it downloads the records from `from` on, and verifies their checksums.
@@ -57,12 +60,61 @@ record DeletionCheck(TierStore tiers, PartitionLog log, String prefix, TierPoint
         }
     }
 
+    /// As [#verify], but only for the pieces that a listing shows as incomplete or marked, because a follower that
+    /// catches up waits for it.
+    ///
+    /// @return the first offset of the range in a piece that is lost; -1 for none
+    /// @throws StoreException also if the manifest is missing, which shows no loss of records
+    long findLost(long from, long to) throws StoreException {
+        List<Piece> pieces = TierObjects.piecesFrom(TierManifest.of(tiers.objects(), prefix, tier), from);
+        var sizes = new HashMap<String, Long>();
+        for (Piece piece : pieces) {
+            Pieces.keys(piece.name()).forEach(key -> sizes.put(key, ABSENT));
+            sizes.put(CorruptionMarker.key(piece.name()), ABSENT);
+            if (piece.endOffset() >= to) {
+                break;
+            }
+        }
+        tiers.objects().forEach(prefix, it -> sizes.replace(it.key().substring(prefix.length()), it.size()));
+        long start = from;
+        for (Piece piece : pieces) {
+            if (start >= to) {
+                break;
+            }
+            boolean looksIntact = sizes.getOrDefault(Pieces.recordsKey(piece.name()), ABSENT) == piece.sizeInBytes()
+                    && sizes.getOrDefault(Pieces.indexKey(piece.name()), ABSENT) != ABSENT
+                    && sizes.getOrDefault(CorruptionMarker.key(piece.name()), ABSENT) == ABSENT;
+            if (!looksIntact && isLost(start, piece)) {
+                return start;
+            }
+            start = piece.endOffset();
+        }
+        return -1;
+    }
+
+    private boolean isLost(long from, Piece piece) throws StoreException {
+        try {
+            verify(from, piece.endOffset(), /* readsRecords= */ false, _ -> true);
+            return false;
+        } catch (StoreException e) {
+            if (!TierLeader.isLoss(e)) {
+                throw e;
+            }
+            // Throws if it was the manifest that is gone.
+            TierManifest.of(tiers.objects(), prefix, tier);
+            LOG.warn("The tier has lost local records partition={}: {}", log.topicPartition(), e.getMessage());
+            return true;
+        }
+    }
+
     /// It begins at the suspect offset, because a replica repeats a failed check in each task interval.
     private void verifyChecksums(String name, PieceIndex index, long from, long suspect) throws StoreException {
         int first = index.chunkFor(from);
         var chunks =
                 new ArrayList<>(index.chunks().subList(first, index.chunks().size()));
         Collections.rotate(chunks, first - index.chunkFor(Math.max(from, suspect)));
+        long logEnd = log.logEndOffset();
+        chunks.removeIf(it -> it.firstOffset() >= logEnd);
         for (Chunk chunk : chunks) {
             try {
                 Pieces.read(tiers.objects(), name, chunk, ByteBuffer.allocate(chunk.size()));
@@ -81,15 +133,20 @@ record DeletionCheck(TierStore tiers, PartitionLog log, String prefix, TierPoint
         }
     }
 
-    /// A failure is only logged, so that the caller reports the corruption.
-    private boolean repair(String name, PieceIndex index, Chunk corrupt) {
-        var merged = new MergedPiece(tiers.objects(), name, index, log);
+    /// A permanent failure is only logged, so that the caller reports the corruption.
+    private boolean repair(String name, PieceIndex index, Chunk corrupt) throws StoreException {
+        var merged = new MergedPiece(tiers.objects(), name, index, tier.startOffset(), log);
         if (merged.localCopy(corrupt) == null || !tiers.corruptReads.takeRepairTurn(name)) {
             return false;
         }
         try {
             tiers.objects().put(Pieces.recordsKey(name), merged);
         } catch (StoreException e) {
+            StoreException cause = merged.downloadFailure() instanceof StoreException download ? download : e;
+            if (cause.kind() == StoreException.Kind.THROTTLED || cause.kind() == StoreException.Kind.UNAVAILABLE) {
+                tiers.corruptReads.returnRepairTurn(name);
+                throw cause;
+            }
             LOG.warn("Cannot repair a corrupt piece partition={}: {}", log.topicPartition(), e.getMessage());
             return false;
         }

@@ -1,19 +1,17 @@
 package io.moldau.broker.component.tier;
 
 import io.moldau.common.ApiException;
-import io.moldau.log.LogSlice;
 import io.moldau.log.PartitionLog;
-import io.moldau.log.ReadOutcome;
+import io.moldau.log.piece.LocalChunks;
 import io.moldau.log.piece.PieceIndex;
 import io.moldau.log.piece.PieceIndex.Chunk;
 import io.moldau.log.piece.Pieces;
+import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.store.ObjectContent;
 import io.moldau.log.store.ObjectStore;
 import io.moldau.log.store.StoreException;
-import io.moldau.wire.record.RecordBatches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,11 +25,15 @@ final class MergedPiece implements ObjectContent {
     private final ObjectStore objects;
     private final String name;
     private final PieceIndex index;
+    private final long startOffset;
     private final PartitionLog log;
     private ByteBuffer loaded = ByteBuffer.allocate(0);
     private long loadedPosition;
+    private @Nullable StoreException downloadFailure;
 
-    MergedPiece(ObjectStore objects, String name, PieceIndex index, PartitionLog log) {
+    /// @param startOffset of the tier. The chunks below it are deleted, and may stay corrupt
+    MergedPiece(ObjectStore objects, String name, PieceIndex index, long startOffset, PartitionLog log) {
+        this.startOffset = startOffset;
         this.objects = objects;
         this.name = name;
         this.index = index;
@@ -65,8 +67,13 @@ final class MergedPiece implements ObjectContent {
         if (bytes == null) {
             bytes = ByteBuffer.allocate(chunk.size());
             try {
-                Pieces.read(objects, name, chunk, bytes);
+                if (chunk.endOffset() <= startOffset) {
+                    objects.get(Pieces.recordsKey(name), chunk.position(), bytes);
+                } else {
+                    Pieces.read(objects, name, chunk, bytes);
+                }
             } catch (StoreException e) {
+                downloadFailure = e;
                 throw new IOException(e.getMessage(), e);
             }
         }
@@ -74,40 +81,20 @@ final class MergedPiece implements ObjectContent {
         loadedPosition = chunk.position();
     }
 
+    /// What has failed a [#read], which a store reports only as a fault of its source.
+    @Nullable
+    StoreException downloadFailure() {
+        return downloadFailure;
+    }
+
     /// Null unless the log has exactly the chunk's bytes.
     @Nullable
     ByteBuffer localCopy(Chunk chunk) {
-        ByteBuffer bytes = ByteBuffer.allocate(chunk.size());
-        try {
-            long offset = chunk.firstOffset();
-            while (bytes.hasRemaining() && offset >= 0) {
-                offset = readSegment(offset, bytes);
-            }
+        try (SegmentSet segments = log.pinSegments()) {
+            return segments == null ? null : LocalChunks.read(segments, chunk);
         } catch (ApiException | IOException e) {
             LOG.debug("A chunk cannot be read locally partition={}", log.topicPartition(), e);
             return null;
         }
-        var crc = new CRC32C();
-        crc.update(bytes.flip());
-        return bytes.limit() == chunk.size() && (int) crc.getValue() == chunk.crc() ? bytes : null;
-    }
-
-    /// @return the offset after the batches that it has read; -1 if there were none
-    private long readSegment(long offset, ByteBuffer target) throws IOException {
-        if (!(log.readVerified(offset, target.remaining()) instanceof ReadOutcome.Slice(LogSlice slice))) {
-            return -1;
-        }
-        int start = target.position();
-        try {
-            slice.read(target);
-        } finally {
-            slice.release();
-        }
-        long next = -1;
-        var batches = new RecordBatches(target.slice(start, target.position() - start));
-        while (batches.tryNext() == RecordBatches.Step.BATCH) {
-            next = batches.batch().nextOffset();
-        }
-        return next;
     }
 }

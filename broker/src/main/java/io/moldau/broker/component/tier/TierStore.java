@@ -21,7 +21,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -72,30 +71,23 @@ public final class TierStore {
     /// the store is unavailable.
     CompletableFuture<Long> findLostOffset(Partition partition, TierPointer tier) {
         LogView view = partition.log().view();
-        var verified = new AtomicLong(Math.max(tier.startOffset(), view.localLogStartOffset()));
         long to = Math.min(tier.endOffset(), view.logEndOffset());
-        if (verified.get() >= to) {
+        if (Math.max(tier.startOffset(), view.localLogStartOffset()) >= to) {
             return CompletableFuture.completedFuture(-1L);
         }
-        var check = new DeletionCheck(this, partition.log(), prefix(partition), tier);
         Supplier<Long> find = () -> {
+            // While it waited for a thread, the leader may have replaced the manifest and deleted expired pieces.
+            TierPointer committed = partition.tier().pointer();
+            TierPointer now = committed.generation() >= tier.generation() ? committed : tier;
+            long from = Math.max(now.startOffset(), view.localLogStartOffset());
+            long end = Math.min(to, now.endOffset());
             try {
-                check.verify(
-                        verified.get(),
-                        to,
-                        /* readsRecords= */ false,
-                        end -> {
-                            verified.set(end);
-                            return true;
-                        });
-                return -1L;
+                return from < end
+                        ? new DeletionCheck(this, partition.log(), prefix(partition), now).findLost(from, end)
+                        : -1L;
             } catch (StoreException e) {
                 taskErrors.increment();
-                LOG.warn("The tier's check failed partition={}: {}", partition.topicPartition(), e.getMessage());
-                if (!TierLeader.isLoss(e)) {
-                    throw new ApiException(Errors.KAFKA_STORAGE_ERROR, String.valueOf(e.getMessage()), e);
-                }
-                return verified.get();
+                throw new ApiException(Errors.KAFKA_STORAGE_ERROR, String.valueOf(e.getMessage()), e);
             }
         };
         return CompletableFuture.supplyAsync(find, moveThreads);

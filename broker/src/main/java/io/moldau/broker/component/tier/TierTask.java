@@ -202,6 +202,7 @@ final class TierTask implements Task {
     }
 
     private void visit(Partition partition) throws StoreException, IOException {
+        tiers.corruptReads.retryMarkers(() -> tiers.prefix(partition));
         resumeElection(partition);
         // The epoch comes first: settings that are read later have every pointer of earlier leaders.
         int epoch = partition.leaderEpoch();
