@@ -45,6 +45,7 @@ public final class LogRenewal {
     private static final long BLOCKING_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private static final String SUBJECT = "corrupt logs";
+    private static final String UNOPENED = "unopened logs";
 
     /// What there is to do for a replica without a usable log.
     enum Step {
@@ -173,6 +174,26 @@ public final class LogRenewal {
         partitions.retryOffline(gate);
         setAside.look();
         reportRefused();
+        reportUnopenedLeaders();
+    }
+
+    /// The metadata shows no fault for them either.
+    private void reportUnopenedLeaders() {
+        var leaders = partitions.unopenedLeaders();
+        // Those have the hazard of reportRefused().
+        leaders.keySet().removeIf(it -> logs.get(it) instanceof PartitionLog log && log.refusal() != null);
+        if (leaders.isEmpty()) {
+            hazards.clear(Hazard.NO_COMPLETE_REPLICA, UNOPENED);
+            return;
+        }
+        hazards.raise(
+                Hazard.NO_COMPLETE_REPLICA,
+                UNOPENED,
+                "This broker leads " + leaders.firstKey()
+                        + (leaders.size() > 1 ? " and " + (leaders.size() - 1) + " more" : "")
+                        + " and cannot open the log, so it serves nothing: "
+                        + leaders.firstEntry().getValue()
+                        + " It retries. Retention cannot free the disk space of such a log. If another replica is in sync, make it the leader.");
     }
 
     /// A failed repair marks them too, but the next attempt can be ten minutes away.

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -342,11 +343,9 @@ public final class PartitionRegistry implements AutoCloseable {
             return null;
         }
         if (!leaving.runOnceNameIsFree(id, () -> openLog(id, registration, settings))) {
-            openRetries.failed(id.topicPartition());
-            hosted.put(
-                    id.topicPartition(),
-                    new HostedPartition.Offline(
-                            "its log, or an earlier one of that name, waits for a disk that does not respond"));
+            String reason = "its log, or an earlier one of that name, waits for a disk that does not respond";
+            openRetries.failed(id.topicPartition(), reason);
+            hosted.put(id.topicPartition(), new HostedPartition.Offline(reason));
         }
         return get(id.topicPartition()) instanceof HostedPartition.Online(Partition it) ? it : null;
     }
@@ -369,7 +368,7 @@ public final class PartitionRegistry implements AutoCloseable {
                 settle(id, new HostedPartition.Offline(String.valueOf(e.getMessage())));
                 return;
             }
-            if (openRetries.failed(id.topicPartition())) {
+            if (openRetries.failed(id.topicPartition(), String.valueOf(e.getMessage()))) {
                 LOG.error(
                         "A log cannot be used and will be retried topic={} partition={} reason={}",
                         id.topic(),
@@ -405,6 +404,14 @@ public final class PartitionRegistry implements AutoCloseable {
                 return partitions;
             });
         }
+    }
+
+    /// The leaders among those replicas that keep failing, with the reasons.
+    SortedMap<TopicPartition, String> unopenedLeaders() {
+        var leaders = openRetries.lasting();
+        leaders.keySet()
+                .removeIf(it -> !(registration(it) instanceof PartitionRegistration now && now.leader() == localId));
+        return leaders;
     }
 
     ReplicaLocations locations() {

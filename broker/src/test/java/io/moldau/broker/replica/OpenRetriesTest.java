@@ -63,6 +63,19 @@ class OpenRetriesTest {
     }
 
     @Test
+    void aLeaderIsReportedWhileItKeepsFailing() {
+        assertThat(local.partitions.unopenedLeaders()).isEmpty();
+        retryLater();
+        retryLater();
+        assertThat(local.partitions.unopenedLeaders()).containsOnlyKeys(PARTITION);
+
+        storage.quota(Long.MAX_VALUE);
+        retryLater();
+
+        assertThat(local.partitions.unopenedLeaders()).isEmpty();
+    }
+
+    @Test
     void theReplicaOfADeletedTopicIsNotRetried() {
         local.deleteTopic(NEW);
         storage.quota(Long.MAX_VALUE);
