@@ -40,6 +40,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// With two replicas, whose segments have different boundaries, the leader uploads lost pieces again.
@@ -261,9 +262,11 @@ class PieceRepairTest {
         }
     }
 
-    /// The follower's segments have two records, so it keeps two of the three in the second piece.
-    @Test
-    void aReplicaThatHasOnlyTheCorruptPartOfAPieceRepairsIt() throws Exception {
+    /// The follower's segments have two records, so it keeps two of the three in the second piece. Its chunks
+    /// have offsets 3 and 4, and 5.
+    @ParameterizedTest
+    @CsvSource({"1000, 5", "500000, 3"})
+    void aReplicaThatHasOnlyTheCorruptPartOfAPieceRepairsIt(int bytesFromEnd, long chunkOffset) throws Exception {
         try (TestCluster cluster = twoBrokers()) {
             produce(cluster);
             Await.until("two pieces are uploaded", WAIT, () -> offset(cluster, OffsetSpec.latestTiered()) == 5);
@@ -273,10 +276,10 @@ class PieceRepairTest {
             cluster.stop(2);
             Path piece = objects(".log").stream().sorted().toList().getLast();
             try (var file = new RandomAccessFile(piece.toFile(), "rw")) {
-                file.seek(file.length() - 1_000);
+                file.seek(file.length() - bytesFromEnd);
                 file.writeLong(-1);
             }
-            mark(piece, 5);
+            mark(piece, chunkOffset);
 
             expireLocalSegments(cluster);
 

@@ -136,7 +136,7 @@ record DeletionCheck(TierStore tiers, PartitionLog log, String prefix, TierPoint
     /// A permanent failure is only logged, so that the caller reports the corruption.
     private boolean repair(String name, PieceIndex index, Chunk corrupt) throws StoreException {
         var merged = new MergedPiece(tiers.objects(), name, index, tier.startOffset(), log);
-        if (merged.localCopy(corrupt) == null || !tiers.corruptReads.takeRepairTurn(name)) {
+        if (merged.bytesOf(corrupt) == null || !tiers.corruptReads.takeRepairTurn(name)) {
             return false;
         }
         try {

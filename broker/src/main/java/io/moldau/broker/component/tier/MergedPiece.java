@@ -63,19 +63,15 @@ final class MergedPiece implements ObjectContent {
                 .filter(it -> position < it.position() + it.size())
                 .findFirst()
                 .orElseThrow(() -> new IOException("byte " + position + " is beyond the piece"));
-        ByteBuffer bytes = localCopy(chunk);
+        ByteBuffer bytes;
+        try {
+            bytes = bytesOf(chunk);
+        } catch (StoreException e) {
+            downloadFailure = e;
+            throw new IOException(e.getMessage(), e);
+        }
         if (bytes == null) {
-            bytes = ByteBuffer.allocate(chunk.size());
-            try {
-                if (chunk.endOffset() <= startOffset) {
-                    objects.get(Pieces.recordsKey(name), chunk.position(), bytes);
-                } else {
-                    Pieces.read(objects, name, chunk, bytes);
-                }
-            } catch (StoreException e) {
-                downloadFailure = e;
-                throw new IOException(e.getMessage(), e);
-            }
+            throw new IOException("the chunk from offset " + chunk.firstOffset() + " is corrupt too, and not local");
         }
         loaded = bytes.clear();
         loadedPosition = chunk.position();
@@ -87,14 +83,28 @@ final class MergedPiece implements ObjectContent {
         return downloadFailure;
     }
 
-    /// Null unless the log has exactly the chunk's bytes.
+    /// Null if neither copy of the chunk is intact, nor both together.
     @Nullable
-    ByteBuffer localCopy(Chunk chunk) {
+    ByteBuffer bytesOf(Chunk chunk) throws StoreException {
+        ByteBuffer local = localPart(chunk);
+        if (LocalChunks.isIntact(chunk, local)) {
+            return local;
+        }
+        ByteBuffer stored = ByteBuffer.allocate(chunk.size());
+        objects.get(Pieces.recordsKey(name), chunk.position(), stored);
+        return LocalChunks.isIntact(chunk, stored.flip()) || chunk.endOffset() <= startOffset
+                ? stored
+                : LocalChunks.merge(chunk, stored, local);
+    }
+
+    private ByteBuffer localPart(Chunk chunk) {
         try (SegmentSet segments = log.pinSegments()) {
-            return segments == null ? null : LocalChunks.read(segments, chunk);
+            if (segments != null) {
+                return LocalChunks.read(segments, chunk);
+            }
         } catch (ApiException | IOException e) {
             LOG.debug("A chunk cannot be read locally partition={}", log.topicPartition(), e);
-            return null;
         }
+        return ByteBuffer.allocate(0);
     }
 }

@@ -32,6 +32,7 @@ final class MovedLogCheck {
     private MetadataImage image;
 
     private long verifiedEnd;
+    private boolean waitedForRepair;
 
     MovedLogCheck(NodeContext node, TierStore tiers, Executor threads, PartitionLog log, MetadataImage image) {
         this.node = node;
@@ -60,10 +61,10 @@ final class MovedLogCheck {
             return;
         }
         try {
-            boolean resumes = verifiedEnd > 0;
             verify(/* mayReadRecords= */ true);
-            if (resumes) {
-                // What an earlier attempt verified may have been lost or marked since.
+            if (waitedForRepair) {
+                // That can take days, in which what was verified before may have been lost or marked.
+                waitedForRepair = false;
                 verifiedEnd = 0;
                 verify(/* mayReadRecords= */ false);
             }
@@ -72,6 +73,7 @@ final class MovedLogCheck {
             tiers.taskErrors.increment();
             LOG.warn("The move of a log waits for its tier partition={}: {}", log.topicPartition(), e.getMessage());
             failures.add(e);
+            waitedForRepair |= TierLeader.isLoss(e);
             report();
             long intervalMs =
                     Math.min(node.config().get(TieredStorageKeys.TASK_INTERVAL_MS), TimeUnit.DAYS.toMillis(1));
