@@ -309,6 +309,28 @@ class PieceRepairTest {
         }
     }
 
+    @Test
+    void aMovedLogThatHasWaitedChecksTheEarlierPiecesAgain() throws Exception {
+        try (TestCluster cluster = twoBrokers();
+                Admin admin = admin(cluster)) {
+            produce(cluster, List.of(1, 2), VALUES);
+            Await.until("two pieces are uploaded", WAIT, () -> offset(cluster, OffsetSpec.latestTiered()) == 5);
+            Path index = objects(".index").stream().sorted().toList().getLast();
+            corrupt(index);
+            reassign(admin, List.of(1));
+            awaitWaitingMove(cluster, index);
+            Path piece = objects(".log").stream().sorted().toList().getFirst();
+            byte[] intact = Files.readAllBytes(piece);
+            corrupt(piece);
+            mark(piece, 0);
+
+            corrupt(index);
+
+            awaitDeletionOnBroker2(cluster);
+            assertThat(Arrays.equals(Files.readAllBytes(piece), intact)).isTrue();
+        }
+    }
+
     private static void mark(Path piece, long offset) throws Exception {
         Files.writeString(
                 piece.resolveSibling(piece.getFileName().toString().replace(".log", ".corrupt")), "" + offset);
