@@ -267,11 +267,13 @@ class PieceRepairTest {
     @ParameterizedTest
     @CsvSource({"1000, 5", "500000, 3"})
     void aReplicaThatHasOnlyTheCorruptPartOfAPieceRepairsIt(int bytesFromEnd, long chunkOffset) throws Exception {
-        try (TestCluster cluster = twoBrokers()) {
+        try (TestCluster cluster =
+                twoBrokers("log.retention.check.interval.ms", "100", "log.segment.delete.delay.ms", "0")) {
             produce(cluster);
             Await.until("two pieces are uploaded", WAIT, () -> offset(cluster, OffsetSpec.latestTiered()) == 5);
             configure(cluster, "local.retention.bytes", "500000");
             Await.until("the follower releases two segments", WAIT, () -> localStart(cluster, 1) == 4);
+            Await.whileTrue(() -> Files.exists(data.resolve("node-1/orders-0/%020d.log".formatted(2))));
             Await.until("the leader releases one", WAIT, () -> localStart(cluster, 2) == 3);
             cluster.stop(2);
             Path piece = objects(".log").stream().sorted().toList().getLast();
