@@ -89,6 +89,9 @@ record Drain(Cluster cluster, ToolContext context, int broker) {
     void awaitTieredLogs() {
         String shown = "";
         List<String> topics = List.of();
+        // A request that fails takes much longer than a step.
+        long deadline = context.time().nanoseconds()
+                + STEP.multipliedBy(TIER_CHECK_STEPS).toNanos();
         for (int step = 0; ; step++, context.machine().pause(STEP)) {
             try {
                 topics = tieredTopicsWithLogs();
@@ -102,7 +105,7 @@ record Drain(Cluster cluster, ToolContext context, int broker) {
             if (topics.isEmpty()) {
                 return;
             }
-            if (step == TIER_CHECK_STEPS) {
+            if (step == TIER_CHECK_STEPS || context.time().nanoseconds() - deadline > 0) {
                 throw new ToolException(
                         "Broker " + broker + " is drained, but still has logs of the topic " + topics.getFirst()
                                 + ". They may hold records that tiered storage lacks.",
