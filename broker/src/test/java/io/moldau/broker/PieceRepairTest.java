@@ -240,14 +240,20 @@ class PieceRepairTest {
         }
     }
 
-    @Test
-    void aFollowerThatRestartsAtTheTiersEndKeepsACopyOfWhatTheTierHasLost() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"missing records", "corrupt index"})
+    void aFollowerThatRestartsAtTheTiersEndKeepsACopyOfWhatTheTierHasLost(String loss) throws Exception {
         try (TestCluster cluster = twoBrokers();
                 Admin admin = admin(cluster)) {
             Path piece = corruptWhatOnlyTheFollowerHas(cluster, admin, ".log");
             corrupt(piece);
             byte[] records = Files.readAllBytes(piece);
-            Files.delete(piece);
+            if (loss.equals("missing records")) {
+                Files.delete(piece);
+            } else {
+                corrupt(piece.resolveSibling(piece.getFileName().toString().replace(".log", ".index")));
+                awaitBlockedConsumer(cluster);
+            }
 
             letBroker2FallBehind(cluster, admin);
 
@@ -258,6 +264,7 @@ class PieceRepairTest {
                         .findAny()
                         .orElseThrow();
                 assertThat(Arrays.equals(Files.readAllBytes(copy), records)).isTrue();
+                assertThat(copy.resolveSibling("%020d.log".formatted(6))).doesNotExist();
             }
         }
     }

@@ -386,10 +386,12 @@ final class FollowerAppends {
     }
 
     /// The tier wins over whatever this log holds.
-    ///
-    /// @param lostOffset as in [RemoteLog.End]
     void startAtTier(
-            FollowerTerm term, TierPointer tier, byte[] producers, long lostOffset, FollowerCallback callback) {
+            FollowerTerm term,
+            TierPointer tier,
+            byte[] producers,
+            RemoteLog.@Nullable Lost lost,
+            FollowerCallback callback) {
         stepThatWaits(term, callback, () -> {
             LOG.info(
                     "Restarting the log at the end of its tier partition={} offset={} logEnd={} leader={} leaderEpoch={}",
@@ -398,12 +400,15 @@ final class FollowerAppends {
                     log.view().logEndOffset(),
                     term.leaderId(),
                     term.leaderEpoch());
-            long lost = Math.max(lostOffset, log.view().localLogStartOffset());
-            if (lostOffset >= 0 && lost < log.logEndOffset()) {
-                partition.services.replication().truncations().keep(log, lost, term);
-            } else {
-                keepAcknowledged(term, tier.endOffset());
+            long localStart = log.view().localLogStartOffset();
+            if (lost != null && lost.start() < log.logEndOffset() && lost.end() > localStart) {
+                partition
+                        .services
+                        .replication()
+                        .truncations()
+                        .keep(log, Math.max(lost.start(), localStart), lost.end(), term);
             }
+            keepAcknowledged(term, tier.endOffset());
             log.truncateFullyAndStartAt(tier.endOffset(), producers);
             afterCut();
         });

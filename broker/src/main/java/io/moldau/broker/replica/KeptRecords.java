@@ -55,15 +55,20 @@ public final class KeptRecords implements TruncationGuard {
 
     @Override
     public void keep(PartitionLog log, long offset, FollowerTerm term) {
+        keep(log, offset, Long.MAX_VALUE, term);
+    }
+
+    @Override
+    public void keep(PartitionLog log, long offset, long endOffset, FollowerTerm term) {
         TopicPartition partition = log.topicPartition();
         try {
-            Path copy = files.write(log, offset, term.leaderEpoch());
+            Path copy = files.write(log, offset, endOffset, term.leaderEpoch());
             LOG.error(
                     "The leader lacks records that may have been acknowledged; they are kept in a copy partition={}"
                             + " fromOffset={} toOffset={} leader={} leaderEpoch={} copy={}",
                     partition,
                     offset,
-                    log.logEndOffset(),
+                    Math.min(endOffset, log.logEndOffset()),
                     term.leaderId(),
                     term.leaderEpoch(),
                     copy);
@@ -72,8 +77,11 @@ public final class KeptRecords implements TruncationGuard {
             report();
         } catch (IOException e) {
             LOG.debug("Records cannot be copied aside partition={}", partition, e);
-            String text = "Broker " + term.leaderId() + " leads " + partition + " and lacks the records from offset "
-                    + offset + " on, which may have been acknowledged. This replica has them and does not follow the"
+            String loss = endOffset == Long.MAX_VALUE
+                    ? "Broker " + term.leaderId() + " leads " + partition + " and lacks the records from offset "
+                            + offset + " on"
+                    : "The tier of " + partition + " has lost records between offsets " + offset + " and " + endOffset;
+            String text = loss + ", which may have been acknowledged. This replica has them and does not follow the"
                     + " leader until it can copy them aside (" + e.getMessage() + "). Free space in " + log.logDir()
                     + " or repair its disk.";
             // The first text is kept, because the reason has figures that change with every attempt. It is raised each

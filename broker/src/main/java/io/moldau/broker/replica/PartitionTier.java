@@ -261,7 +261,7 @@ public record PartitionTier(Partition partition) {
         if (isOutdated(tier, callback)) {
             byte[] producers = new byte[end.producers().remaining()];
             end.producers().get(producers);
-            partition.followerAppends.startAtTier(term, tier, producers, end.lostOffset(), callback);
+            partition.followerAppends.startAtTier(term, tier, producers, end.lost(), callback);
         }
     }
 
@@ -325,7 +325,7 @@ public record PartitionTier(Partition partition) {
         } else if (partition.logEndOffset() < tier.startOffset()) {
             // Records appended below the log start could not be read.
             var empty = new TierPointer(tier.generation(), tier.startOffset(), tier.startOffset(), -1, 0, "");
-            partition.followerAppends.startAtTier(term, empty, new byte[0], -1, resume);
+            partition.followerAppends.startAtTier(term, empty, new byte[0], null, resume);
         } else {
             partition.tierCheckedEpoch = elected.leaderEpoch();
             partition.resumeElection();

@@ -52,8 +52,11 @@ public interface RemoteLog {
     ///
     /// @param batchesEnd the offset after the last batch. Up to 62373bb4 a tier could end in a gap after that
     /// @param producers the producer snapshot; empty if the leader had none
-    /// @param lostOffset the first record of the local log that the store should have and lacks; -1 for none
-    record End(long batchesEnd, ByteBuffer producers, long lostOffset) {}
+    record End(
+            long batchesEnd, ByteBuffer producers, @Nullable Lost lost) {}
+
+    /// From the first to the last piece with local records that is missing or corrupt; the end is exclusive.
+    record Lost(long start, long end) {}
 
     /// Downloads it, and checks the store for the records that the local log would give up.
     CompletableFuture<End> end(Partition partition, TierPointer tier);

@@ -15,6 +15,11 @@ public interface TruncationGuard {
     /// @throws ApiException if it cannot; the log must not be truncated then
     void keep(PartitionLog log, long offset, FollowerTerm term);
 
+    /// The same for records that the tier has lost. Those from `endOffset` on need not be kept.
+    default void keep(PartitionLog log, long offset, long endOffset, FollowerTerm term) {
+        keep(log, offset, term);
+    }
+
     /// Whether the previous process ended without storing its high watermarks.
     default boolean startedAfterCrash() {
         return false;

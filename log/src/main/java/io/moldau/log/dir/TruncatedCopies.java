@@ -57,6 +57,11 @@ public final class TruncatedCopies {
     /// @return the folder
     /// @throws IOException if the copy fails or would take more than half of the free space
     public Path write(PartitionLog log, long offset, int leaderEpoch) throws IOException {
+        return write(log, offset, Long.MAX_VALUE, leaderEpoch);
+    }
+
+    /// The same, but only the segments that begin below `endOffset`, which must be above the local log start.
+    public Path write(PartitionLog log, long offset, long endOffset, int leaderEpoch) throws IOException {
         String suffix = "-" + log.topicPartition().partition() + ".truncated-" + offset + "-" + leaderEpoch;
         String topic = log.topicPartition().topic();
         // Two long names may begin alike.
@@ -78,7 +83,10 @@ public final class TruncatedCopies {
             storage.deleteTree(unfinished);
             storage.createDirectories(unfinished);
             if (view != null) {
-                copySegments(view.segments(), offset, unfinished, bytes -> {
+                var segments = view.segments().stream()
+                        .filter(it -> it.baseOffset() < endOffset)
+                        .toList();
+                copySegments(segments, offset, unfinished, bytes -> {
                     checkSpace(unfinished, bytes);
                     claim.add(bytes);
                 });

@@ -1,6 +1,7 @@
 package io.moldau.broker.component.tier;
 
 import io.moldau.broker.component.tier.TierManifest.Piece;
+import io.moldau.broker.replica.RemoteLog.Lost;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.piece.PieceIndex;
 import io.moldau.log.piece.PieceIndex.Chunk;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongPredicate;
 import org.slf4j.Logger;
@@ -40,7 +42,7 @@ record DeletionCheck(TierStore tiers, PartitionLog log, String prefix, TierPoint
                 end = piece.endOffset();
                 isPiece = true;
                 String name = prefix + piece.name();
-                PieceIndex index = Pieces.index(objects, name);
+                PieceIndex index = tiers.readIndex(name);
                 OptionalLong suspect = new CorruptionMarker(objects, name).read();
                 if (readsRecords || suspect.isPresent()) {
                     verifyChecksums(name, index, from, suspect.orElse(-1));
@@ -63,9 +65,8 @@ record DeletionCheck(TierStore tiers, PartitionLog log, String prefix, TierPoint
     /// As [#verify], but only for the pieces that a listing shows as incomplete or marked, because a follower that
     /// catches up waits for it.
     ///
-    /// @return the first offset of the range in a piece that is lost; -1 for none
     /// @throws StoreException also if the manifest is missing, which shows no loss of records
-    long findLost(long from, long to) throws StoreException {
+    Optional<Lost> findLost(long from, long to) throws StoreException {
         List<Piece> pieces = TierObjects.piecesFrom(TierManifest.of(tiers.objects(), prefix, tier), from);
         var sizes = new HashMap<String, Long>();
         for (Piece piece : pieces) {
@@ -77,19 +78,20 @@ record DeletionCheck(TierStore tiers, PartitionLog log, String prefix, TierPoint
         }
         tiers.objects().forEach(prefix, it -> sizes.replace(it.key().substring(prefix.length()), it.size()));
         long start = from;
+        Lost lost = null;
         for (Piece piece : pieces) {
             if (start >= to) {
                 break;
             }
             boolean looksIntact = sizes.getOrDefault(Pieces.recordsKey(piece.name()), ABSENT) == piece.sizeInBytes()
-                    && sizes.getOrDefault(Pieces.indexKey(piece.name()), ABSENT) != ABSENT
+                    && sizes.getOrDefault(Pieces.indexKey(piece.name()), ABSENT) > 0
                     && sizes.getOrDefault(CorruptionMarker.key(piece.name()), ABSENT) == ABSENT;
             if (!looksIntact && isLost(start, piece)) {
-                return start;
+                lost = new Lost(lost == null ? start : lost.start(), piece.endOffset());
             }
             start = piece.endOffset();
         }
-        return -1;
+        return Optional.ofNullable(lost);
     }
 
     private boolean isLost(long from, Piece piece) throws StoreException {

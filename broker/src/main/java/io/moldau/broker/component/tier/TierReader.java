@@ -193,7 +193,7 @@ public final class TierReader implements RemoteLog {
                 reader,
                 (PieceIndex it) -> 64L * (it.chunks().size() + it.aborted().size()),
                 logged(name, () -> {
-                    PieceIndex all = Pieces.index(store, name);
+                    PieceIndex all = tiers.readIndex(name);
                     return new PieceIndex(
                             all.baseOffset(), all.endOffset(), all.chunks(), all.aborted(), ByteBuffer.allocate(0));
                 }));
@@ -374,8 +374,8 @@ public final class TierReader implements RemoteLog {
         };
         try {
             return CompletableFuture.supplyAsync(download, threads)
-                    .thenCompose(end -> tiers.findLostOffset(partition, tier)
-                            .thenApply(lost -> new End(end.batchesEnd(), end.producers(), lost)));
+                    .thenCompose(end -> tiers.findLost(partition, tier)
+                            .thenApply(lost -> new End(end.batchesEnd(), end.producers(), lost.orElse(null))));
         } catch (RejectedExecutionException stopping) {
             // These threads end before the fetchers do.
             return CompletableFuture.failedFuture(stopping);
@@ -392,7 +392,7 @@ public final class TierReader implements RemoteLog {
         long batchesEnd = index.chunks().isEmpty()
                 ? index.baseOffset()
                 : index.chunks().getLast().endOffset();
-        return new End(batchesEnd, last.producerSnapshot(), -1);
+        return new End(batchesEnd, last.producerSnapshot(), null);
     }
 
     private ApiException failed(Partition partition, StoreException e) {

@@ -2,11 +2,14 @@ package io.moldau.broker.component.tier;
 
 import io.moldau.broker.component.NodeContext;
 import io.moldau.broker.replica.Partition;
+import io.moldau.broker.replica.RemoteLog.Lost;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
 import io.moldau.log.LogView;
 import io.moldau.log.PartitionLog;
+import io.moldau.log.piece.PieceIndex;
+import io.moldau.log.piece.Pieces;
 import io.moldau.log.store.ObjectStore;
 import io.moldau.log.store.StoreException;
 import io.moldau.metadata.controller.op.CommitTier;
@@ -18,6 +21,7 @@ import io.moldau.metadata.record.TierStoreRecord;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -67,15 +71,14 @@ public final class TierStore {
         return new MovedLogCheck(node, this, moveThreads, log, image == null ? node.image() : image).start();
     }
 
-    /// The first uploaded record of the local log that is missing or corrupt in the store; -1 for none. It fails if
-    /// the store is unavailable.
-    CompletableFuture<Long> findLostOffset(Partition partition, TierPointer tier) {
+    /// What the store has lost of the local log's uploaded records. It fails if the store is unavailable.
+    CompletableFuture<Optional<Lost>> findLost(Partition partition, TierPointer tier) {
         LogView view = partition.log().view();
         long to = Math.min(tier.endOffset(), view.logEndOffset());
         if (Math.max(tier.startOffset(), view.localLogStartOffset()) >= to) {
-            return CompletableFuture.completedFuture(-1L);
+            return CompletableFuture.completedFuture(Optional.empty());
         }
-        Supplier<Long> find = () -> {
+        Supplier<Optional<Lost>> find = () -> {
             // While it waited for a thread, the leader may have replaced the manifest and deleted expired pieces.
             TierPointer committed = partition.tier().pointer();
             TierPointer now = committed.generation() >= tier.generation() ? committed : tier;
@@ -84,13 +87,25 @@ public final class TierStore {
             try {
                 return from < end
                         ? new DeletionCheck(this, partition.log(), prefix(partition), now).findLost(from, end)
-                        : -1L;
+                        : Optional.empty();
             } catch (StoreException e) {
                 taskErrors.increment();
                 throw new ApiException(Errors.KAFKA_STORAGE_ERROR, String.valueOf(e.getMessage()), e);
             }
         };
         return CompletableFuture.supplyAsync(find, moveThreads);
+    }
+
+    /// Marks the piece if its index is corrupt, which no listing shows. Blocks.
+    PieceIndex readIndex(String piece) throws StoreException {
+        try {
+            return Pieces.index(objects, piece);
+        } catch (StoreException e) {
+            if (e.kind() == StoreException.Kind.CORRUPT) {
+                corruptReads.mark(new CorruptionMarker(objects, piece), 0);
+            }
+            throw e;
+        }
     }
 
     String prefix(Partition partition) {

@@ -113,7 +113,8 @@ class TierEndTest {
                 RemoteLog.class.getClassLoader(), new Class<?>[] {RemoteLog.class}, (proxy, method, arguments) -> {
                     assertThat(method.getName()).isEqualTo("end");
                     duringDownload.run();
-                    return CompletableFuture.completedFuture(new RemoteLog.End(batchesEnd, ByteBuffer.allocate(0), -1));
+                    return CompletableFuture.completedFuture(
+                            new RemoteLog.End(batchesEnd, ByteBuffer.allocate(0), null));
                 }));
     }
 
