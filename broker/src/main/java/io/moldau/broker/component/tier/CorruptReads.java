@@ -13,9 +13,6 @@ import org.jspecify.annotations.Nullable;
 final class CorruptReads {
     private static final long RECENT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /// A repair uploads a whole piece, and need not cure it.
-    private static final long REPAIR_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(10);
-
     private record Failure(String cause, long nanos) {}
 
     private final Time time;
@@ -25,7 +22,6 @@ final class CorruptReads {
     private final Map<String, Long> markedNanos = new ConcurrentHashMap<>();
 
     private final Map<CorruptionMarker, Long> unwritten = new ConcurrentHashMap<>();
-    private final Map<String, Long> repairedNanos = new ConcurrentHashMap<>();
 
     CorruptReads(Time time) {
         this.time = time;
@@ -53,17 +49,6 @@ final class CorruptReads {
                 .entrySet()
                 .removeIf(it -> it.getKey().piece().startsWith(prefix.get())
                         && it.getKey().write(it.getValue()));
-    }
-
-    /// Whether this broker may try to repair the piece now.
-    boolean takeRepairTurn(String piece) {
-        // Not in expire(), which needs a replica that is in service.
-        repairedNanos.values().removeIf(it -> time.nanoseconds() - it > REPAIR_INTERVAL_NANOS);
-        return repairedNanos.putIfAbsent(piece, time.nanoseconds()) == null;
-    }
-
-    void returnRepairTurn(String piece) {
-        repairedNanos.remove(piece);
     }
 
     void expire() {

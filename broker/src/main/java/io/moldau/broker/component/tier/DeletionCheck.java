@@ -138,19 +138,23 @@ record DeletionCheck(TierStore tiers, PartitionLog log, String prefix, TierPoint
     /// A permanent failure is only logged, so that the caller reports the corruption.
     private boolean repair(String name, PieceIndex index, Chunk corrupt) throws StoreException {
         var merged = new MergedPiece(tiers.objects(), name, index, tier.startOffset(), log);
-        if (merged.bytesOf(corrupt) == null || !tiers.corruptReads.takeRepairTurn(name)) {
+        if (merged.bytesOf(corrupt) == null || !tiers.repairTurns.begin(name)) {
             return false;
         }
+        boolean isTransient = false;
         try {
             tiers.objects().put(Pieces.recordsKey(name), merged);
         } catch (StoreException e) {
             StoreException cause = merged.downloadFailure() instanceof StoreException download ? download : e;
-            if (cause.kind() == StoreException.Kind.THROTTLED || cause.kind() == StoreException.Kind.UNAVAILABLE) {
-                tiers.corruptReads.returnRepairTurn(name);
+            isTransient =
+                    cause.kind() == StoreException.Kind.THROTTLED || cause.kind() == StoreException.Kind.UNAVAILABLE;
+            if (isTransient) {
                 throw cause;
             }
             LOG.warn("Cannot repair a corrupt piece partition={}: {}", log.topicPartition(), e.getMessage());
             return false;
+        } finally {
+            tiers.repairTurns.end(name, isTransient);
         }
         tiers.uploadedBytes.add(merged.size());
         LOG.warn("Repaired a corrupt piece from local records partition={} piece={}", log.topicPartition(), name);

@@ -43,6 +43,7 @@ public final class TierStore {
     final LongAdder readErrors = new LongAdder();
     final LongAdder taskErrors = new LongAdder();
     final CorruptReads corruptReads;
+    final RepairTurns repairTurns;
     private final NodeContext node;
     private final ObjectStore objects;
     private final LongSupplier brokerEpoch;
@@ -57,6 +58,7 @@ public final class TierStore {
 
     public TierStore(NodeContext node, ObjectStore objects, LongSupplier brokerEpoch) {
         this.corruptReads = new CorruptReads(node.time());
+        this.repairTurns = new RepairTurns(node.time());
         this.node = node;
         this.moveThreads = node.tasks().pool("tier-move", MOVE_THREADS);
         this.objects = objects;
