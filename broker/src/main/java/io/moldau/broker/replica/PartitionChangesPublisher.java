@@ -72,7 +72,8 @@ public final class PartitionChangesPublisher implements MetadataPublisher {
     private boolean isUnneeded(TopicIdPartition gone, MetadataImage before, MetadataImage now) {
         PartitionRegistration remaining = now.topics().partition(gone.topicId(), gone.partition());
         if (remaining == null) {
-            return true;
+            // Nothing deletes a single partition, so only older metadata lacks one.
+            return now.topics().topic(gone.topicId()) == null;
         }
         Partition replica =
                 registry.get(gone.topicPartition()) instanceof HostedPartition.Online(Partition it) ? it : null;

@@ -15,6 +15,7 @@ import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.PartitionRecord;
 import io.moldau.metadata.record.RecoveryRecord;
 import io.moldau.metadata.record.RegisterBrokerRecord;
+import io.moldau.metadata.record.TopicRecord;
 import io.moldau.testing.MockTime;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -95,6 +96,20 @@ class LogDeletionEvidenceTest {
 
         local.jumpTo(TestImages.apply(MetadataImage.EMPTY, List.of(incarnation(2))));
 
+        assertFolderEndsWith("-stray");
+    }
+
+    @ParameterizedTest(name = "incarnation {0}")
+    @ValueSource(ints = {1, 2})
+    void aPartitionThatOlderMetadataLacksIsSetAsideAlthoughItsTopicStays(int number) {
+        var topic = TopicRecord.newBuilder()
+                .setName(LocalReplicas.PARTITION.topic())
+                .setTopicId(MetadataRecords.id(TOPIC));
+
+        local.jumpTo(
+                TestImages.apply(MetadataImage.EMPTY, List.of(incarnation(number), MetadataRecords.of(topic.build()))));
+
+        assertThat(local.partitions.onlinePartitions()).isEmpty();
         assertFolderEndsWith("-stray");
     }
 

@@ -31,6 +31,8 @@ public final class TopicsDelta {
     private final Map<Uuid, Set<Integer>> changed = new LinkedHashMap<>();
     /// Topics of the base image that are gone.
     private final Map<Uuid, TopicImage> deleted = new LinkedHashMap<>();
+    /// Partitions of the base image that are gone although their topic stays, as after a recovery of the quorum.
+    private final Map<TopicIdPartition, PartitionRegistration> lost = new LinkedHashMap<>();
 
     TopicsDelta(TopicsImage base) {
         this.base = base;
@@ -57,6 +59,13 @@ public final class TopicsDelta {
                     partitions.add(id);
                 }
             });
+            if (old != null) {
+                old.partitions().forEach((id, registration) -> {
+                    if (topic.partition(id) == null) {
+                        delta.lost.put(idPartition(old, id), registration);
+                    }
+                });
+            }
             if (old == null || !partitions.isEmpty()) {
                 delta.changed.put(topic.id(), partitions);
             }
@@ -158,7 +167,7 @@ public final class TopicsDelta {
     }
 
     public boolean isEmpty() {
-        return changed.isEmpty() && deleted.isEmpty();
+        return changed.isEmpty() && deleted.isEmpty() && lost.isEmpty();
     }
 
     /// Topics that are new or of which a partition changed, with the changed partitions.
@@ -190,6 +199,11 @@ public final class TopicsDelta {
                 }
             });
         }
+        lost.forEach((partition, registration) -> {
+            if (registration.replicas().contains(brokerId)) {
+                deletedReplicas.add(partition);
+            }
+        });
         changed.forEach((id, partitions) -> {
             TopicImage topic = existing(id);
             @Nullable TopicImage oldTopic = sameTopic(base, topic);
