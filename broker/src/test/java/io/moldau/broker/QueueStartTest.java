@@ -10,6 +10,7 @@ import io.moldau.broker.share.SharePartitions;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.testing.Await;
+import io.moldau.testing.LiveFiles;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
 import java.io.RandomAccessFile;
@@ -115,7 +116,7 @@ class QueueStartTest {
             }
 
             assertThat(hazards.all()).anyMatch(hazard -> hazard.text().contains("offset 0 of jobs-0"));
-            Files.move(unmounted, directory.resolve("store"));
+            LiveFiles.mountAgain(unmounted, directory.resolve("store"));
             assertThat(figures(it).delayed()).isEqualTo(2);
             Await.until("no hazard", () -> hazards.count(Hazard.QUEUE_STALLED) == 0);
         }

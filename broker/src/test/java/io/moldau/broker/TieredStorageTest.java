@@ -341,7 +341,7 @@ class TieredStorageTest {
         long local = offset(OffsetSpec.earliestLocal());
         write(6);
         assertThat(offset(OffsetSpec.earliestLocal())).isEqualTo(local);
-        Files.move(unmounted, store());
+        LiveFiles.mountAgain(unmounted, store());
         await("uploads resume", () -> offset(OffsetSpec.earliestLocal()) > 90);
         cluster.stop(1);
         cluster.set(1, "moldau.tier.restart.delay.ms", "0").start();

@@ -19,6 +19,14 @@ public final class LiveFiles {
         return walk(store).filter(it -> !String.valueOf(it.getFileName()).startsWith(".upload-"));
     }
 
+    /// Moves a store back. Like a mount, it hides what a write that was under way has created there meanwhile.
+    public static void mountAgain(Path unmounted, Path store) throws IOException {
+        if (Files.exists(store)) {
+            Files.move(store, unmounted.resolveSibling("below-the-mount"));
+        }
+        Files.move(unmounted, store);
+    }
+
     /// As [Files#walk], but omits an entry that disappears while it is listed instead of failing.
     public static Stream<Path> walk(Path top) throws IOException {
         Stream.Builder<Path> found = Stream.builder();

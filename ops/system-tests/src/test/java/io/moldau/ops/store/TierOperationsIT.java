@@ -11,6 +11,7 @@ import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.node.Ran;
 import io.moldau.ops.safety.TextClients;
 import io.moldau.testing.Await;
+import io.moldau.testing.LiveFiles;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
 import io.moldau.wire.message.FetchRequestData;
@@ -122,7 +123,7 @@ class TierOperationsIT {
             File directory = node.data().resolve(log.toString()).toFile();
             Await.until("one segment", SOON, () -> directory.list((_, name) -> name.endsWith(".log")).length == 1);
         } finally {
-            Files.move(away, store);
+            LiveFiles.mountAgain(away, store);
         }
         write(log, 20);
         awaitOffset(log, OffsetSpec.latestTiered(), 99);
