@@ -182,7 +182,10 @@ class QuorumRecoveryIT {
                 next.beginTransaction();
                 var sent = next.send(new ProducerRecord<>(TOPIC, 1, "k", "new"));
                 next.commitTransaction();
-                assertThat(sent.get().offset()).isZero();
+                // The abort of the open transaction writes a marker if the partition exists by then.
+                assertThat(sent.get().offset()).isEqualTo(addsAtOnce ? 1 : 0);
+                assertThat(TextClients.read(drill.cluster().bootstrap(), lost, 0))
+                        .containsExactly("k=new");
             }
             drill.assertKept(TOPIC);
         }
