@@ -13,6 +13,9 @@ public final class EpochGenerations {
     /// it too, so a partition below it has never had older metadata brought back.
     public static final int MIN_SKIP = 1 << 13;
 
+    /// What a recovery of the quorum adds to partition epochs. A partition that is added afterwards begins at 0.
+    public static final int PARTITION_EPOCH_SKIP = 1 << 20;
+
     /// No block follows the one that begins here.
     public static final int LAST = Integer.MAX_VALUE - SIZE + 1;
 

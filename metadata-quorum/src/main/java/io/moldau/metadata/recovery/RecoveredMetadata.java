@@ -34,7 +34,6 @@ public final class RecoveredMetadata {
 
     private static final int TERM_GAP = 1 << 20;
     private static final long BROKER_EPOCH_GAP = 1L << 32;
-    private static final int PARTITION_EPOCH_GAP = 1 << 20;
     /// Up to as much again is added at random, so that two recoveries from one source use different epochs.
     /// The sum mostly stays within a block of [EpochGenerations]. Epochs remain unique, so followers need not
     /// compare batches, which would make them copy compacted logs again.
@@ -137,7 +136,7 @@ public final class RecoveredMetadata {
                 .clearLastKnownElr()
                 .clearAbsent()
                 .setLeaderEpoch(Math.addExact(leaderEpoch, leaderEpochGap))
-                .setPartitionEpoch(Math.addExact(partitionEpoch, PARTITION_EPOCH_GAP));
+                .setPartitionEpoch(Math.addExact(partitionEpoch, EpochGenerations.PARTITION_EPOCH_SKIP));
         if (partition.getReplicasCount() == 1) {
             // There is no other log to compare it with.
             next.addIsr(partition.getReplicas(0));

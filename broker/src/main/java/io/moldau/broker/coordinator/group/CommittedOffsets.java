@@ -3,6 +3,7 @@ package io.moldau.broker.coordinator.group;
 import io.moldau.broker.coordinator.runtime.Completion;
 import io.moldau.broker.coordinator.runtime.CoordinatorRecord;
 import io.moldau.broker.coordinator.runtime.CoordinatorResult;
+import io.moldau.broker.coordinator.runtime.OrphanRemoval;
 import io.moldau.broker.coordinator.runtime.RecoverySkips;
 import io.moldau.broker.coordinator.runtime.Reply;
 import io.moldau.broker.coordinator.runtime.ShardMemory;
@@ -582,7 +583,10 @@ final class CommittedOffsets {
             deletedTopics.addAll(found);
             deletedTopics.remove(Uuid.ZERO);
             found.removeAll(postponed);
-            out.then(new OrphanRemoval(() -> deletedTopics.removeAll(found), postponed.isEmpty() && !moving));
+            out.then(new OrphanRemoval(
+                    () -> deletedTopics.removeAll(found),
+                    postponed.isEmpty() && !moving,
+                    new GroupTimer.RemoveOrphans()));
         }
     }
 

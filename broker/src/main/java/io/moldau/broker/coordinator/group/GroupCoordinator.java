@@ -488,7 +488,7 @@ public final class GroupCoordinator {
     /// This node leads the partition. Topics that went while its shard was elsewhere, or this node down, take their
     /// offsets with them once it is loaded.
     ///
-    /// @param atElection has the election; the node's image may not yet
+    /// @param atElection has the election; the node's image may be newer, and have a lost partition again
     void elected(int partition, int leaderEpoch, MetadataImage atElection) {
         runtime.elected(partition, leaderEpoch, shard -> {
             shard.findLostOffsets(leaderEpoch, atElection);

@@ -27,7 +27,8 @@ final class LostOffsets {
 
     /// For an offset that was committed before the recovery.
     void checkEarlier(TopicPartition partition, CommittedOffset offset, MetadataImage image) {
-        if (RecoverySkips.isCreatedSince(image.topics().partition(partition))) {
+        if (image.topics().topic(partition.topic()) instanceof TopicImage topic
+                && RecoverySkips.isAddedSince(image, topic.id(), partition.partition())) {
             addIfOfThatTopic(partition, offset, image);
         }
     }

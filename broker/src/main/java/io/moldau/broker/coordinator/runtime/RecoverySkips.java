@@ -1,9 +1,9 @@
 package io.moldau.broker.coordinator.runtime;
 
+import io.moldau.common.Uuid;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.partition.EpochGenerations;
 import io.moldau.metadata.partition.PartitionRegistration;
-import org.jspecify.annotations.Nullable;
 
 /// Finds the place in a coordinator's log where a recovery of the quorum has raised the leader epochs of all
 /// partitions. What was stored before it cannot be of a partition that was created after it. Owned by a shard.
@@ -23,7 +23,11 @@ public final class RecoverySkips {
                 && image.isRecoveryUnfinished();
     }
 
-    public static boolean isCreatedSince(@Nullable PartitionRegistration partition) {
-        return partition != null && partition.leaderEpoch() < EpochGenerations.MIN_SKIP;
+    /// Whether the topic has been through a recovery, and the partition was added after it.
+    public static boolean isAddedSince(MetadataImage image, Uuid topicId, int partition) {
+        return image.liveOrTrashed(topicId, 0) instanceof PartitionRegistration first
+                && first.partitionEpoch() >= EpochGenerations.PARTITION_EPOCH_SKIP
+                && image.liveOrTrashed(topicId, partition) instanceof PartitionRegistration added
+                && added.partitionEpoch() < EpochGenerations.PARTITION_EPOCH_SKIP;
     }
 }

@@ -5,6 +5,7 @@ import io.moldau.broker.coordinator.runtime.CoordinatorMemory;
 import io.moldau.broker.coordinator.runtime.CoordinatorRecord;
 import io.moldau.broker.coordinator.runtime.CoordinatorResult;
 import io.moldau.broker.coordinator.runtime.CoordinatorShard;
+import io.moldau.broker.coordinator.runtime.OrphanRemoval;
 import io.moldau.broker.coordinator.runtime.Reply;
 import io.moldau.broker.coordinator.runtime.ShardMemory;
 import io.moldau.broker.coordinator.runtime.StoreErrors;
@@ -112,10 +113,10 @@ final class ShareStateShard implements CoordinatorShard {
         this.prune = prune;
     }
 
-    /// What is remembered, committed or not.
+    /// What is remembered, committed or not. A lost partition's state is not used while it awaits its tombstone.
     @Nullable
     ShareState state(SharePartitionKey key) {
-        return states.get(key);
+        return states.get(key) instanceof ShareState state && !lostStates.contains(state) ? state : null;
     }
 
     /// The states of work queues.
@@ -134,7 +135,7 @@ final class ShareStateShard implements CoordinatorShard {
     Map<SharePartitionKey, ShareCoordinator.Start> startOffsets(Predicate<SharePartitionKey> wanted) {
         var offsets = new HashMap<SharePartitionKey, ShareCoordinator.Start>();
         for (var entry : states.committedEntries()) {
-            if (wanted.test(entry.getKey())) {
+            if (wanted.test(entry.getKey()) && !lostStates.contains(entry.getValue())) {
                 ShareState state = entry.getValue();
                 offsets.put(entry.getKey(), new ShareCoordinator.Start(state.startOffset(), state.queue()));
             }
@@ -163,7 +164,7 @@ final class ShareStateShard implements CoordinatorShard {
             InitializeShareGroupStateRequestData.PartitionData question,
             Reply<InitializeShareGroupStateResponseData.PartitionResult> reply,
             long nowMs) {
-        var state = states.get(key);
+        var state = state(key);
         var refusal = ApiError.NONE;
         if (key.partition() < 0) {
             refusal = negative("partition", key.partition());
@@ -211,7 +212,7 @@ final class ShareStateShard implements CoordinatorShard {
             Reply<WriteShareGroupStateResponseData.PartitionResult> reply,
             long nowMs) {
         var api = ShareStateApi.WRITE;
-        var state = states.get(key);
+        var state = state(key);
         var terms = QueueWriteTerms.of(question.unknownTaggedFields());
         var refusal = refusal(key, question.leaderEpoch(), question.stateEpoch());
         if (terms.continues() && (state == null || state.queue().isEmpty())) {
@@ -259,7 +260,7 @@ final class ShareStateShard implements CoordinatorShard {
             Reply<ReadShareGroupStateResponseData.PartitionResult> reply,
             long nowMs) {
         var api = ShareStateApi.READ;
-        var state = states.get(key);
+        var state = state(key);
         var refusal = refusal(key, question.leaderEpoch(), Integer.MAX_VALUE);
         if (state == null || refusal.isFailure()) {
             return answer(api, key, reply, api.result(key.partition(), refusal), null);
@@ -298,7 +299,7 @@ final class ShareStateShard implements CoordinatorShard {
         if (refusal.isFailure()) {
             return answer(api, key, reply, api.result(key.partition(), refusal), null);
         }
-        var state = states.get(key);
+        var state = state(key);
         var told = new ReadShareGroupStateSummaryResponseData.PartitionResult().setPartition(key.partition());
         if (state == null) {
             told.setStartOffset(ShareState.NO_OFFSET);
@@ -376,7 +377,7 @@ final class ShareStateShard implements CoordinatorShard {
         if (stateEpoch < 0) {
             return negative("state epoch", stateEpoch);
         }
-        var state = states.get(key);
+        var state = state(key);
         if (state == null) {
             return new ApiError(
                     Errors.INVALID_REQUEST, "The state of " + key + " was not initialized, so there is none to use.");
@@ -419,27 +420,29 @@ final class ShareStateShard implements CoordinatorShard {
 
     // ---- upkeep ----
 
-    /// Ends what is remembered of topics that are gone.
+    /// Deletes the states of deleted topics and lost partitions, and tries again until they are gone.
     CoordinatorResult forgetDeletedTopics() {
-        return forget(key -> !partitions.exist(key.topicId(), key.partition()));
+        var out = new CoordinatorResult.Builder().splittable();
+        for (var entry : states.entries()) {
+            var key = entry.getKey();
+            if (lostStates.contains(entry.getValue()) || !partitions.exist(key.topicId(), key.partition())) {
+                out.write(ShareRecords.tombstone(key));
+            }
+        }
+        return out.records().isEmpty()
+                ? CoordinatorResult.NOTHING
+                : out.then(new OrphanRemoval(() -> {}, true, ShareTimer.REMOVE_ORPHANS))
+                        .build();
     }
 
     /// The first operation after the load.
     CoordinatorResult forgetLostPartitions(int leaderEpoch, MetadataImage atElection) {
         lostStates.onEpoch(leaderEpoch, states::entries);
-        return forget(
-                key -> lostStates.contains(key) || atElection.liveOrTrashed(key.topicId(), key.partition()) == null);
-    }
-
-    private CoordinatorResult forget(Predicate<SharePartitionKey> isGone) {
-        var out = new CoordinatorResult.Builder().splittable();
-        for (var entry : states.entries()) {
-            var key = entry.getKey();
-            if (isGone.test(key)) {
-                out.write(ShareRecords.tombstone(key));
-            }
-        }
-        return out.build();
+        lostStates.add(
+                states.entries(),
+                key -> atElection.hasLiveOrTrashed(key.topicId())
+                        && atElection.liveOrTrashed(key.topicId(), key.partition()) == null);
+        return forgetDeletedTopics();
     }
 
     /// Snapshots that are old hold the log: written anew, they let it go. Where nothing else was written there is
@@ -452,7 +455,7 @@ final class ShareStateShard implements CoordinatorShard {
             grown = false;
             for (var entry : states.entries()) {
                 var state = entry.getValue();
-                if (nowMs - state.writtenMs() >= config.coldSnapshotIntervalMs()) {
+                if (nowMs - state.writtenMs() >= config.coldSnapshotIntervalMs() && !lostStates.contains(state)) {
                     out.write(ShareRecords.snapshot(entry.getKey(), state.rewritten(state.createdMs(), nowMs)));
                 }
             }
@@ -464,6 +467,7 @@ final class ShareStateShard implements CoordinatorShard {
     public CoordinatorResult onTimer(TimerEvent event, long nowMs) {
         return switch ((ShareTimer) event) {
             case COLD_SNAPSHOTS -> snapshotCold(nowMs);
+            case REMOVE_ORPHANS -> forgetDeletedTopics();
             case PRUNE -> {
                 prune.accept(needed.oldest());
                 yield new CoordinatorResult.Builder()
@@ -493,7 +497,6 @@ final class ShareStateShard implements CoordinatorShard {
                 var key = ShareRecords.key(snapshot);
                 var value = (ShareSnapshotValue) record.value();
                 needed.written(timeline.sequence(), key, value == null);
-                lostStates.replaced(key);
                 if (value == null) {
                     states.remove(key);
                     lostStarts.deleted(key);

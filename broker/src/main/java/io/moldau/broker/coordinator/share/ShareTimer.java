@@ -9,7 +9,10 @@ enum ShareTimer implements TimerEvent {
     COLD_SNAPSHOTS,
 
     /// Time to let that part of the log go.
-    PRUNE;
+    PRUNE,
+
+    /// Time to write the tombstones again that have failed.
+    REMOVE_ORPHANS;
 
     @Override
     public Object key() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
+import io.moldau.metadata.partition.EpochGenerations;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.RecoveryRecord;
@@ -270,7 +271,7 @@ class CommittedOffsetsTest {
     @CsvSource({
         "true, 9000, 0, -1",
         // The partition has had the recovery's skip too.
-        "true, 9000, 9000, 7",
+        "true, 9000, 1048576, 7",
         // An ordinary election, a skip to another block, and a finished recovery.
         "true, 6, 0, 7",
         "true, 65536, 0, 7",
@@ -278,13 +279,22 @@ class CommittedOffsetsTest {
     })
     void anOffsetFromBeforeARecoveryIsDeletedIfItsPartitionIsNewer(
             boolean unfinished, int coordinatorEpoch, int partitionEpoch, long expected) {
-        Uuid id = it.topic("t", 1);
+        Uuid id = it.topic("t", 2);
         it.shard().onLoading(5);
         commitSeven(id, 0);
-        var partition = Objects.requireNonNull(it.image().topics().partition(id, 0));
+        commitSeven(id, 1);
+        var partition =
+                Objects.requireNonNull(it.image().topics().partition(id, 0))
+                        .toRecord(MetadataRecords.id(id), 0)
+                        .toBuilder()
+                        .setLeaderEpoch(9000);
         it.change(List.of(
-                MetadataRecords.of(partition.toRecord(MetadataRecords.id(id), 0).toBuilder()
-                        .setLeaderEpoch(partitionEpoch)
+                MetadataRecords.of(partition
+                        .setPartitionEpoch(EpochGenerations.PARTITION_EPOCH_SKIP)
+                        .build()),
+                MetadataRecords.of(partition
+                        .setPartitionId(1)
+                        .setPartitionEpoch(partitionEpoch)
                         .build()),
                 MetadataRecord.newBuilder()
                         .setRecovery(RecoveryRecord.newBuilder().setUnfinished(unfinished))
@@ -293,7 +303,8 @@ class CommittedOffsetsTest {
         it.shard().findLostOffsets(coordinatorEpoch, it.image());
         it.run(it.shard().removeOrphanedOffsets(_ -> id));
 
-        assertThat(it.committed("t", 0)).isEqualTo(expected);
+        assertThat(it.committed("t", 0)).isEqualTo(7);
+        assertThat(it.committed("t", 1)).isEqualTo(expected);
     }
 
     private Uuid loadLostPartitionThatIsAddedAgain() {

@@ -13,7 +13,10 @@ import io.moldau.common.Errors;
 import io.moldau.common.FaultHandler;
 import io.moldau.common.acl.AclOperation;
 import io.moldau.common.time.HashedWheelTimer;
+import io.moldau.metadata.partition.EpochGenerations;
 import io.moldau.metadata.record.MetadataRecord;
+import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.metadata.record.PartitionRecord;
 import io.moldau.metadata.record.RecoveryRecord;
 import io.moldau.testing.MockTime;
 import io.moldau.wire.message.InitializeShareGroupStateResponseData;
@@ -131,12 +134,39 @@ class ShareCoordinatorTest {
     }
 
     @Test
+    void theStateOfALostPartitionIsNotUsedWhileItsTombstoneIsRetried() {
+        elect(one, 4);
+        ask(one, ShareStateApi.INITIALIZE, requests.initialize(3, 10));
+        one.resigned(0);
+        log.electedAt(5);
+        log.refuseNextAppend(Errors.NOT_ENOUGH_REPLICAS);
+
+        two.elected(0, 5, new TestMetadata().topic("t", 1).publish().cache().image());
+        assertThat(ask(two, ShareStateApi.SUMMARY, requests.summary()).startOffset())
+                .isEqualTo(-1);
+
+        pass(1_000);
+        two.resigned(0);
+        log.electedAt(6);
+        elect(one, 6);
+        assertThat(ask(one, ShareStateApi.SUMMARY, requests.summary()).startOffset())
+                .as("at the next coordinator")
+                .isEqualTo(-1);
+    }
+
+    @Test
     void aStateFromBeforeARecoveryIsDeletedIfItsPartitionIsNewer() {
         elect(one, 4);
         ask(one, ShareStateApi.INITIALIZE, requests.initialize(3, 10));
         one.resigned(0);
         var recovery = RecoveryRecord.newBuilder().setUnfinished(true);
-        metadata.add(List.of(MetadataRecord.newBuilder().setRecovery(recovery).build()))
+        var first = PartitionRecord.newBuilder()
+                .setTopicId(MetadataRecords.id(TestMetadata.id("t")))
+                .addReplicas(1)
+                .setPartitionEpoch(EpochGenerations.PARTITION_EPOCH_SKIP);
+        metadata.add(List.of(
+                        MetadataRecords.of(first.build()),
+                        MetadataRecord.newBuilder().setRecovery(recovery).build()))
                 .publish();
         log.electedAt(9_000);
 
