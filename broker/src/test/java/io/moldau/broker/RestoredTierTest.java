@@ -5,22 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.component.tier.TierNames;
 import io.moldau.broker.lifecycle.PositionFile;
-import io.moldau.common.Uuid;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.log.dir.RunMarks;
 import io.moldau.log.storage.NioLogStorage;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TierPointer;
 import io.moldau.metadata.partition.PartitionRegistration;
-import io.moldau.metadata.quorum.ratis.RecoveredDirectory;
-import io.moldau.metadata.quorum.ratis.SurvivingLog;
-import io.moldau.metadata.recovery.RecoveredMetadata;
-import io.moldau.metadata.recovery.RecoverySources;
 import io.moldau.testing.Await;
 import io.moldau.testing.LiveFiles;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
-import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Properties;
 import java.util.Random;
 import java.util.concurrent.atomic.DoubleAdder;
 import java.util.stream.IntStream;
@@ -306,21 +299,7 @@ class RestoredTierTest {
     }
 
     private void recoverStoppedQuorum() throws Exception {
-        Path folder = data.resolve("node-9");
-        var random = new Random(++recoveries);
-        var sources = RecoverySources.of(
-                List.of(SurvivingLog.read(folder.resolve("__cluster_metadata")).orElseThrow()));
-        var identity = new Properties();
-        identity.load(new StringReader(Files.readString(folder.resolve("meta.properties"))));
-        new RecoveredDirectory(folder)
-                .install(
-                        RecoveredMetadata.of(sources, List.of(), System.currentTimeMillis(), random),
-                        CONTROLLER,
-                        Uuid.fromString(identity.getProperty("directory.id")),
-                        random);
-        for (int id : List.of(CONTROLLER, 1)) {
-            cluster.set(id, "controller.quorum.voters", "").set(id, "controller.quorum.bootstrap.servers", address);
-        }
+        cluster.recoverQuorum(CONTROLLER, address, new Random(++recoveries));
         cluster.start();
     }
 

@@ -3,11 +3,18 @@ package io.moldau.broker;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.common.Endpoint;
 import io.moldau.common.FaultHandler;
+import io.moldau.common.Uuid;
 import io.moldau.common.hazard.Hazards;
 import io.moldau.common.memory.MemoryBudget;
 import io.moldau.log.storage.LogStorage;
+import io.moldau.metadata.quorum.ratis.RecoveredDirectory;
+import io.moldau.metadata.quorum.ratis.SurvivingLog;
+import io.moldau.metadata.recovery.RecoveredMetadata;
+import io.moldau.metadata.recovery.RecoverySources;
 import io.moldau.testing.FreePorts;
 import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +22,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Properties;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -133,6 +142,24 @@ final class TestCluster implements AutoCloseable {
 
     void stop(int id) {
         Objects.requireNonNull(nodes.remove(id)).close();
+    }
+
+    /// As `moldau quorum recover --without-copies` on a stopped controller, which all nodes then find at `address`.
+    void recoverQuorum(int controller, String address, Random random) throws IOException {
+        Path folder = directory.resolve("node-" + controller);
+        var sources = RecoverySources.of(
+                List.of(SurvivingLog.read(folder.resolve("__cluster_metadata")).orElseThrow()));
+        var identity = new Properties();
+        identity.load(new StringReader(Files.readString(folder.resolve("meta.properties"))));
+        new RecoveredDirectory(folder)
+                .install(
+                        RecoveredMetadata.of(sources, List.of(), System.currentTimeMillis(), random),
+                        controller,
+                        Uuid.fromString(identity.getProperty("directory.id")),
+                        random);
+        for (int id : settings.keySet()) {
+            set(id, "controller.quorum.voters", "").set(id, "controller.quorum.bootstrap.servers", address);
+        }
     }
 
     Hazards hazards(int id) {

@@ -6,6 +6,7 @@ import io.moldau.metadata.controller.ControllerResult;
 import io.moldau.metadata.controller.ControllerSettings;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
+import io.moldau.metadata.partition.EpochGenerations;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.partition.PartitionRules;
 import io.moldau.metadata.partition.ReplicaPlacer;
@@ -130,11 +131,26 @@ public final class CreatePartitions {
         List<List<Integer>> placements = placements(image, request.assignments(), added, replicationFactor);
         quota.take(added);
         Id id = MetadataRecords.id(topic.id());
+        int leaderEpoch = firstLeaderEpoch(topic);
         for (int i = 0; i < added; i++) {
             int partition = existing + i;
-            records.add(MetadataRecords.of(Placement.newPartition(image.cluster(), placements.get(i), partition)
-                    .toRecord(id, partition)));
+            records.add(MetadataRecords.of(
+                    Placement.newPartition(image.cluster(), placements.get(i), partition)
+                            .toRecord(id, partition)
+                            .toBuilder()
+                            .setLeaderEpoch(leaderEpoch)
+                            .build()));
         }
+    }
+
+    /// If older metadata was brought back, the partition may have existed before. Its old logs, and what clients
+    /// remember of it, must then be of earlier epochs, so it starts where the topic's other partitions are.
+    private static int firstLeaderEpoch(TopicImage topic) {
+        int highest = topic.partitions().values().stream()
+                .mapToInt(PartitionRegistration::leaderEpoch)
+                .max()
+                .orElse(0);
+        return highest < EpochGenerations.MIN_SKIP ? 0 : highest;
     }
 
     /// A coordinator deletes the offsets of partitions that did not exist at its election as soon as it can write.

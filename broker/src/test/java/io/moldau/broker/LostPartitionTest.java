@@ -1,0 +1,190 @@
+package io.moldau.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.common.hazard.Hazard;
+import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A recovery of the quorum takes an added partition back, and an operator adds it again.
+@RunsIn(Part.CI)
+class LostPartitionTest {
+    private static final int CONTROLLER = 9;
+    private static final TopicPartition LOST = new TopicPartition("orders", 1);
+    private static final Duration WAIT = Duration.ofSeconds(60);
+
+    private final String address = "127.0.0.1:" + TestCluster.freePorts(1).getFirst();
+    private final Path data;
+    private final TestCluster cluster;
+
+    LostPartitionTest(@TempDir Path data) {
+        this.data = data;
+        cluster = new TestCluster(data)
+                .add(CONTROLLER, "process.roles", "controller", "listeners", "CONTROLLER://" + address);
+        for (int id : List.of(1, 2)) {
+            cluster.add(
+                    id,
+                    "process.roles",
+                    "broker",
+                    "listeners",
+                    "PLAINTEXT://127.0.0.1:" + TestCluster.freePorts(1).getFirst());
+        }
+        for (int id : List.of(CONTROLLER, 1, 2)) {
+            cluster.set(id, "controller.quorum.voters", CONTROLLER + "@" + address)
+                    .set(id, "min.insync.replicas", "1");
+        }
+    }
+
+    @BeforeEach
+    void addAPartitionAfterACopy() throws Exception {
+        cluster.start();
+        try (Admin admin = admin()) {
+            admin.createTopics(List.of(new NewTopic(LOST.topic(), Map.of(0, List.of(1, 2)))))
+                    .all()
+                    .get();
+        }
+        cluster.stop(CONTROLLER);
+        AcceptedMetadataTest.copy(data.resolve("node-9"), data.resolve("older"));
+        cluster.start();
+        addPartition();
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    @Test
+    void itsOldLogDoesNotPassForAReplicaOfTheNewOne() throws Exception {
+        send("old 0", "old 1");
+        stopAll();
+        Path log = data.resolve("node-2").resolve(LOST.toString());
+        Files.move(log, data.resolve("old-log"));
+        recover();
+        // As if broker 2 had stopped before it looked at that log.
+        cluster.stop(2);
+        Files.move(data.resolve("old-log"), log);
+
+        addPartition();
+        send("new 0", "new 1", "new 2");
+        cluster.start();
+        awaitInSync();
+        cluster.stop(1);
+
+        assertThat(values(3)).containsExactly("new 0", "new 1", "new 2");
+        assertThat(cluster.hazards(2).all()).anyMatch(it -> it.kind() == Hazard.COMMITTED_RECORDS_AT_RISK);
+    }
+
+    @Test
+    void aClientThatKnewTheOldOneFindsTheLeaderOfTheNewOne() throws Exception {
+        cluster.stop(1);
+        try (var producer = producer()) {
+            producer.send(new ProducerRecord<>(LOST.topic(), LOST.partition(), null, "old"))
+                    .get();
+            cluster.start();
+            awaitInSync();
+            stopAll();
+            recover();
+            addPartition();
+
+            producer.send(new ProducerRecord<>(LOST.topic(), LOST.partition(), null, "new"))
+                    .get();
+        }
+
+        assertThat(values(1)).containsExactly("new");
+    }
+
+    private void stopAll() {
+        List.of(1, 2, CONTROLLER).forEach(cluster::stop);
+    }
+
+    private void recover() throws Exception {
+        Files.move(data.resolve("node-9"), data.resolve("lost"));
+        Files.move(data.resolve("older"), data.resolve("node-9"));
+        cluster.recoverQuorum(CONTROLLER, address, new Random(1));
+        cluster.start();
+    }
+
+    private void addPartition() throws Exception {
+        try (Admin admin = admin()) {
+            admin.createPartitions(Map.of(LOST.topic(), NewPartitions.increaseTo(2, List.of(List.of(1, 2)))))
+                    .all()
+                    .get();
+        }
+        Await.until(
+                "the brokers know the partition",
+                WAIT,
+                () -> cluster.nodes().stream()
+                        .filter(it -> it.config().isBroker())
+                        .allMatch(it -> inSync(it) > 0));
+    }
+
+    private void awaitInSync() {
+        Await.until("both replicas are in sync", WAIT, () -> inSync(cluster.node(2)) == 2);
+    }
+
+    private static int inSync(Node node) {
+        var partition = node.metadata()
+                .image()
+                .topics()
+                .partition(new io.moldau.common.TopicPartition(LOST.topic(), LOST.partition()));
+        return partition == null ? 0 : partition.isr().size();
+    }
+
+    private Admin admin() {
+        return Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
+    }
+
+    private KafkaProducer<String, String> producer() {
+        return new KafkaProducer<>(
+                Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers()),
+                new StringSerializer(),
+                new StringSerializer());
+    }
+
+    private void send(String... values) throws Exception {
+        try (var producer = producer()) {
+            for (String value : values) {
+                producer.send(new ProducerRecord<>(LOST.topic(), LOST.partition(), null, value))
+                        .get();
+            }
+        }
+    }
+
+    private List<String> values(int count) {
+        var values = new ArrayList<String>();
+        try (var consumer = new KafkaConsumer<>(
+                Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers()),
+                new StringDeserializer(),
+                new StringDeserializer())) {
+            consumer.assign(List.of(LOST));
+            consumer.seek(LOST, 0);
+            Await.until(count + " records are read", WAIT, () -> {
+                consumer.poll(Duration.ofMillis(100)).forEach(record -> values.add(record.value()));
+                return values.size() >= count;
+            });
+        }
+        return values;
+    }
+}
