@@ -147,6 +147,7 @@ public final class KeptRecords implements TruncationGuard {
                                                 ? " and " + (copies.size() - 1) + " more such folders"
                                                 : "")
                                         + ". Read the segment files with 'moldau log dump', produce again what you need, then remove the folder."
+                                        + " A copy of what a tier lost can include records that consumers still get; do not produce those again."
                                         + " In a compacted topic the leader may only have compacted them away: do not produce a value that a newer one has replaced."
                                         + " After an unclean election, replicas of such a topic can differ for these keys, and those of"
                                         + " a transaction whose marker is in the folder, until each is written or deleted again."),

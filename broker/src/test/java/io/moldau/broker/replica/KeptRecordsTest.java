@@ -15,6 +15,7 @@ import io.moldau.log.PartitionLog;
 import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.dir.LogDirs;
 import io.moldau.log.dir.LogDirsConfig;
+import io.moldau.log.dir.TruncatedCopies;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.MockTime;
 import io.moldau.wire.record.BatchBuilder;
@@ -74,9 +75,9 @@ class KeptRecordsTest {
         return write(new Uuid(1, 1));
     }
 
-    private List<Long> copiedOffsets() throws IOException {
+    private List<Long> copiedOffsets(Path copy) throws IOException {
         var offsets = new ArrayList<Long>();
-        storage.files(COPY).forEach((name, bytes) -> {
+        storage.files(copy).forEach((name, bytes) -> {
             if (name.endsWith(".log")) {
                 var batches = new RecordBatches(ByteBuffer.wrap(bytes));
                 while (batches.tryNext() == RecordBatches.Step.BATCH) {
@@ -96,8 +97,22 @@ class KeptRecordsTest {
         kept.keep(write(), 4, TERM);
         logs.abandon();
         storage.cutPower(SimulatedStorage.Unforced.LOST);
-        assertThat(copiedOffsets())
+        assertThat(copiedOffsets(COPY))
                 .isEqualTo(LongStream.range(4, RECORDS).boxed().toList());
+    }
+
+    @Test
+    void aRetryCopiesWhatWasLostSinceTheFirstAttempt() throws IOException {
+        PartitionLog log = write();
+        kept.keep(log, 4, 6, TERM);
+
+        kept.keep(log, 4, 9, TERM);
+        kept.keep(log, 4, 9, TERM);
+
+        Path second = DATA.resolve("t-0.truncated-6-5-stray");
+        assertThat(new TruncatedCopies(storage).list(DATA)).containsExactlyInAnyOrder(COPY, second);
+        assertThat(copiedOffsets(COPY)).containsExactly(4L, 5L);
+        assertThat(copiedOffsets(second)).containsExactly(6L, 7L, 8L);
     }
 
     @Test

@@ -60,7 +60,8 @@ public final class TruncatedCopies {
         return write(log, offset, Long.MAX_VALUE, leaderEpoch);
     }
 
-    /// The same, but only the segments that begin below `endOffset`, which must be above the local log start.
+    /// The same, but only the segments that begin below `endOffset`, which must be above the local log start. Those
+    /// that an earlier call left out get a second folder, which is returned.
     public Path write(PartitionLog log, long offset, long endOffset, int leaderEpoch) throws IOException {
         String suffix = "-" + log.topicPartition().partition() + ".truncated-" + offset + "-" + leaderEpoch;
         String topic = log.topicPartition().topic();
@@ -71,7 +72,9 @@ public final class TruncatedCopies {
                 + suffix;
         Path copy = log.logDir().resolve(name + "-stray");
         if (storage.exists(copy) && PartitionMetadataFile.read(storage, copy).equals(log.topicId())) {
-            return copy;
+            // The log has stayed since an earlier call, which may have had a lower end.
+            long rest = firstMissingSegment(log, copy, offset, endOffset);
+            return rest < 0 ? copy : write(log, rest, endOffset, leaderEpoch);
         }
         if (storage.exists(copy)) {
             throw new IOException("'" + copy + "' holds records of an earlier topic of this name; move it away");
@@ -104,6 +107,21 @@ public final class TruncatedCopies {
         }
         storage.syncDirectory(log.logDir());
         return copy;
+    }
+
+    /// @return its base offset, or -1 if the copy has all segments with records between the offsets
+    private long firstMissingSegment(PartitionLog log, Path copy, long offset, long endOffset) {
+        try (SegmentSet view = log.pinSegments()) {
+            return view == null
+                    ? -1
+                    : view.segments().stream()
+                            .filter(it -> it.sizeInBytes() > 0)
+                            .mapToLong(LogSegment::baseOffset)
+                            .filter(base -> base > offset && base < endOffset)
+                            .filter(base -> !storage.exists(SegmentFiles.path(copy, base, SegmentFiles.LOG)))
+                            .findFirst()
+                            .orElse(-1);
+        }
     }
 
     interface SpaceCheck {
