@@ -241,6 +241,11 @@ final class AdminCluster implements Cluster {
 
     @Override
     public List<Broker> brokers() {
+        if (calls.asksControllers()) {
+            throw new ToolException(
+                    "This command needs the list of brokers, which controllers do not provide.",
+                    "Give a broker with --bootstrap-server instead of --bootstrap-controller.");
+        }
         var described = admin.describeCluster(new DescribeClusterOptions().includeFencedBrokers(true));
         Node controller = calls.get("the active controller", described.controller());
         return calls.get("the list of brokers", described.nodes()).stream()

@@ -154,7 +154,12 @@ abstract class BrokerChangeCommand extends ClusterCommand {
             DrainStatusResponse before = drain.status();
             String aboutVote =
                     !losesVote(cluster, id) ? "" : "\nIt is also a voter, and leaves the quorum when it is empty.";
+            // Before any change, since it fails with --bootstrap-controller.
+            boolean runs = isRunning(cluster, id);
             if (dryRun) {
+                if (runs) {
+                    drain.warnOfKeptFiles();
+                }
                 return preview(drain, before, aboutVote);
             }
             drain.requirePossible(before, "Correct that, and run the command again.");
@@ -163,6 +168,7 @@ abstract class BrokerChangeCommand extends ClusterCommand {
             drain.await();
             if (isRunning(cluster, id)) {
                 drain.awaitTieredLogs();
+                drain.warnOfKeptFiles();
             }
             if (losesVote(cluster, id)) {
                 context()

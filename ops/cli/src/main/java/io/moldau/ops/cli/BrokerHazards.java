@@ -14,26 +14,29 @@ final class BrokerHazards {
 
     /// @param known hazards that admin listeners have reported already, which are left out
     static List<Finding> of(Cluster cluster, int broker, List<HazardReport> known) {
-        List<Cluster.Setting> settings;
         try {
-            settings = cluster.configs(new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(broker)));
+            return read(cluster, broker).stream()
+                    .filter(it ->
+                            known.stream().noneMatch(hazard -> hazard.text().equals(it.text())))
+                    .map(it -> it.finding("Broker " + broker))
+                    .toList();
         } catch (ToolException e) {
             return List.of(Finding.warning(
                     "The hazards of broker " + broker + " are unknown: " + e.getMessage(),
                     "They are read as broker configs, which needs DESCRIBE_CONFIGS on the cluster. --node"
                             + " with the broker's admin listener shows them too."));
         }
-        List<Finding> findings = new ArrayList<>();
-        for (Cluster.Setting setting : settings) {
-            String name = setting.name();
-            String text = setting.value();
-            if (name.startsWith(Hazard.SETTING_PREFIX)
-                    && text != null
-                    && known.stream().noneMatch(hazard -> hazard.text().equals(text))) {
-                String kind = name.substring(Hazard.SETTING_PREFIX.length()).replaceFirst("\\.\\d+$", "");
-                findings.add(new HazardReport(kind, "", text, false).finding("Broker " + broker));
+    }
+
+    static List<HazardReport> read(Cluster cluster, int broker) {
+        List<HazardReport> hazards = new ArrayList<>();
+        for (var setting : cluster.configs(new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(broker)))) {
+            if (setting.name().startsWith(Hazard.SETTING_PREFIX) && setting.value() instanceof String text) {
+                String kind =
+                        setting.name().substring(Hazard.SETTING_PREFIX.length()).replaceFirst("\\.\\d+$", "");
+                hazards.add(new HazardReport(kind, "", text, false));
             }
         }
-        return findings;
+        return hazards;
     }
 }

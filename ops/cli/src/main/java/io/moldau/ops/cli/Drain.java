@@ -1,6 +1,7 @@
 package io.moldau.ops.cli;
 
 import io.moldau.common.TopicPartition;
+import io.moldau.common.hazard.Hazard;
 import io.moldau.metadata.controller.op.BalanceCalls;
 import io.moldau.metadata.controller.op.ChangeBroker;
 import io.moldau.metadata.message.ChangeBrokerRequest;
@@ -32,6 +33,10 @@ record Drain(Cluster cluster, ToolContext context, int broker) {
 
     /// With the default settings the broker has raised its hazard by then.
     private static final int TIER_CHECK_STEPS = 90;
+
+    /// They name files that a drain does not move.
+    private static final Set<String> KEPT_FILES =
+            Set.of(Hazard.STRAY_LOGS.label(), Hazard.COMMITTED_RECORDS_AT_RISK.label(), Hazard.TIER_STALLED.label());
 
     DrainStatusResponse status() {
         return cluster.operate(
@@ -113,6 +118,18 @@ record Drain(Cluster cluster, ToolContext context, int broker) {
                                 + " broker anyway, stop it first and keep its disks.");
             }
             shown = show("waiting for the check of " + Words.count(topics.size(), "tiered topic"), shown);
+        }
+    }
+
+    /// Nothing reports a broker's hazards once it is removed.
+    void warnOfKeptFiles() {
+        try {
+            BrokerHazards.read(cluster, broker).stream()
+                    .filter(it -> KEPT_FILES.contains(it.kind()))
+                    .forEach(it -> context.note("Keep the disks of broker " + broker
+                            + ", which may have the only copy of records. It reports " + it.kind() + ": " + it.text()));
+        } catch (ToolException e) {
+            context.note("The hazards of broker " + broker + " were not checked, so keep its disks. " + e.getMessage());
         }
     }
 

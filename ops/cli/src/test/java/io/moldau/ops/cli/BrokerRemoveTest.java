@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -113,6 +114,22 @@ class BrokerRemoveTest {
         assertThat(typed.run("brokers remove 3")).isZero();
 
         assertThat(typed.error()).contains("were not checked, so keep its disks");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"brokers remove 3", "brokers remove 3 --dry-run"})
+    void itWarnsOfFilesThatADrainDoesNotMove(String command) {
+        var cluster = new Removing(14);
+        var broker = new ConfigResource(ConfigResource.Type.BROKER, "3");
+        cluster.withSetting(broker, "moldau.hazard.stray_logs.1", "Kept in /data: t-0.x-stray", "default config")
+                .withSetting(broker, "moldau.hazard.hanging_transaction.2", "Open for long", "default config");
+        var typed = new Typed(cluster);
+
+        assertThat(typed.run(command)).isZero();
+
+        assertThat(typed.error())
+                .contains("Keep the disks of broker 3", "t-0.x-stray")
+                .doesNotContain("Open for long");
     }
 
     @Test
