@@ -74,6 +74,7 @@ class StalledDiskTest {
     private volatile String hangingSuffix = "";
     private volatile String hangingThread = "";
     private final AtomicLong scrubReads = new AtomicLong();
+    private String placement = "count";
     private long scrubIntervalMs = TimeUnit.DAYS.toMillis(7);
 
     @TempDir
@@ -188,13 +189,20 @@ class StalledDiskTest {
 
     @Test
     void aBrokerWhoseMetadataWaitsForTheDiskReportsItAndKeepsServing() throws Exception {
+        placement = "free-bytes";
         try (var cluster = start();
+                var admin = Admin.create(Map.of("bootstrap.servers", cluster.address(1, "PLAINTEXT")));
                 var producer = producer(cluster)) {
-            Uuid topicId = moveToTrash(cluster, producer);
-            hangingCall = "rename";
-            gate = new CountDownLatch(1);
+            send(producer, "alone", 0).get();
+            Thread roll = startRollThatHangs(log(cluster, "alone"));
             try {
-                undelete(cluster, topicId);
+                Await.until("a roll that hangs", () -> waitingThreads.contains("roll"));
+                // The placement of a new log reads the free space of each directory.
+                hangingThread = "";
+                hangingCall = "usableBytes";
+                admin.createTopics(List.of(new NewTopic("new", Map.of(0, List.of(2)))))
+                        .all()
+                        .get();
 
                 Await.until(
                         "the hazard",
@@ -204,9 +212,59 @@ class StalledDiskTest {
                 assertThat(partition(cluster, "led", 1).isr()).hasSize(2);
             } finally {
                 gate.countDown();
+                roll.join();
             }
-            assertThat(send(producer, "deleted", 0).get(1, TimeUnit.MINUTES).offset())
+        }
+    }
+
+    @Test
+    void anUndeleteThatHangsHoldsUpOnlyItsPartitionAndLosesNothing() throws Exception {
+        try (var cluster = start();
+                var admin = Admin.create(Map.of("bootstrap.servers", cluster.address(1, "PLAINTEXT")));
+                var before = producer(cluster);
+                var producer = producer(cluster)) {
+            Uuid topicId = moveToTrash(cluster, before);
+            hangingCall = "rename";
+            gate = new CountDownLatch(1);
+            try {
+                undelete(cluster, topicId, "deleted");
+                Await.until("a rename that hangs", () -> !waitingThreads.isEmpty());
+                admin.deleteTopics(List.of("deleted")).all().get();
+                undelete(cluster, topicId, "renamed");
+
+                assertThat(send(producer, "renamed", 1).get(1, TimeUnit.MINUTES).offset())
+                        .isOne();
+            } finally {
+                gate.countDown();
+            }
+            assertThat(send(producer, "renamed", 0).get(1, TimeUnit.MINUTES).offset())
                     .isOne();
+        }
+    }
+
+    @Test
+    void aReplacementOfALogThatHangsHoldsUpOnlyItsPartition() throws Exception {
+        try (var cluster = start();
+                var admin = Admin.create(Map.of("bootstrap.servers", cluster.address(1, "PLAINTEXT")));
+                var producer = producer(cluster)) {
+            send(producer, "followed", 0).get();
+            PartitionLog old = log(cluster, "followed");
+            hangingCall = "rename";
+            hangingSuffix = "followed-0";
+            gate = new CountDownLatch(1);
+            try {
+                old.setOutdated(true);
+                Await.until("a rename that hangs", () -> !waitingThreads.isEmpty());
+
+                assertThatANewTopicIsServed(cluster, admin, producer);
+            } finally {
+                gate.countDown();
+            }
+            Await.until(
+                    "the new copy",
+                    () -> partition(cluster, "followed", 0).isr().size() == 2);
+            assertThat(log(cluster, "followed")).isNotSameAs(old);
+            assertThat(log(cluster, "followed").logEndOffset()).isOne();
         }
     }
 
@@ -245,7 +303,7 @@ class StalledDiskTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aRemovalThatHangsHoldsUpTheMetadataOnlyUntilTheStallIsDetected(boolean undeletes) throws Exception {
+    void aRemovalThatHangsHoldsUpOnlyItsDirectory(boolean undeletes) throws Exception {
         try (var cluster = start();
                 var admin = Admin.create(Map.of("bootstrap.servers", cluster.address(1, "PLAINTEXT")));
                 var producer = producer(cluster)) {
@@ -257,14 +315,22 @@ class StalledDiskTest {
                 admin.deleteTopics(List.of("alone")).all().get();
                 Await.until("a removal that hangs", () -> !waitingThreads.isEmpty());
                 if (undeletes) {
-                    undelete(cluster, trashed);
+                    undelete(cluster, trashed, "deleted");
                 } else {
-                    admin.createTopics(List.of(new NewTopic("alone", Map.of(0, List.of(2)))))
+                    cluster.node(2).logDirs().prefer(new TopicPartition("alone", 1), data.resolve("healthy"));
+                    admin.createTopics(List.of(new NewTopic("alone", Map.of(0, List.of(2), 1, List.of(2)))))
                             .all()
                             .get();
                 }
 
                 assertThatANewTopicIsServed(cluster, admin, producer);
+                try (var fresh = producer(cluster)) {
+                    assertThat(send(fresh, undeletes ? "deleted" : "alone", 1)
+                                    .get(1, TimeUnit.MINUTES)
+                                    .offset())
+                            .as("in the other directory")
+                            .isEqualTo(undeletes ? 1 : 0);
+                }
             } finally {
                 gate.countDown();
             }
@@ -364,7 +430,7 @@ class StalledDiskTest {
                         "the stall", () -> !cluster.node(2).logDirs().stalled().isEmpty());
                 hangingCall = "rename";
 
-                undelete(cluster, topicId);
+                undelete(cluster, topicId, "deleted");
 
                 assertThat(send(producer, "deleted", 1).get(1, TimeUnit.MINUTES).offset())
                         .isOne();
@@ -419,10 +485,10 @@ class StalledDiskTest {
         return topicId;
     }
 
-    private static void undelete(TestCluster cluster, Uuid topicId) throws Exception {
+    private static void undelete(TestCluster cluster, Uuid topicId, String name) throws Exception {
         var undelete = UndeleteTopicRequest.newBuilder()
                 .setTopicId(MetadataRecords.id(topicId))
-                .setName("deleted");
+                .setName(name);
         var request = OperateRequest.newBuilder()
                 .setCall(TrashCalls.UNDELETE.key())
                 .setBody(undelete.build().toByteString())
@@ -487,6 +553,7 @@ class StalledDiskTest {
                 .set(2, "log.dirs", directories.getFirst() + "," + directories.getLast())
                 .set(2, "log.retention.check.interval.ms", "500")
                 .set(2, "log.cleaner.backoff.ms", "100")
+                .set(2, "moldau.log.dir.placement", placement)
                 .set(2, "moldau.scrub.interval.ms", Long.toString(scrubIntervalMs))
                 .storage(2, hanging(LogStorage.class, new NioLogStorage()));
         for (int id = 1; id <= 2; id++) {

@@ -4,15 +4,19 @@ import io.moldau.common.ApiException;
 import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
+import io.moldau.log.LogConfig;
 import io.moldau.log.PartitionLog;
+import io.moldau.log.dir.LogDirState;
 import io.moldau.log.dir.LogDirs;
 import io.moldau.log.dir.TrashNames;
 import io.moldau.log.storage.StorageException;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TierPointer;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +44,9 @@ public final class LeavingLogs {
     /// The logs that are on their way to the trash, by their names there.
     private final Map<TopicPartition, TopicPartition> trashing = new ConcurrentHashMap<>();
 
+    /// The names in the trash whose logs are about to be deleted or set aside.
+    private final Set<TopicPartition> dropping = ConcurrentHashMap.newKeySet();
+
     /// @param retire takes a replica out of service, and returns it if it was online
     LeavingLogs(
             LogDirs logs,
@@ -49,11 +57,12 @@ public final class LeavingLogs {
         this.locations = locations;
         this.services = services;
         this.retire = retire;
-        this.removals = new LogRemovals(Runnable::run, services.faults());
+        this.removals = new LogRemovals(List.of(), () -> Runnable::run, services.faults());
     }
 
-    void removeOn(Executor background) {
-        removals = new LogRemovals(background, services.faults());
+    void removeOn(Supplier<Executor> newThread) {
+        removals = new LogRemovals(
+                logs.directories().stream().map(LogDirState::path).toList(), newThread, services.faults());
     }
 
     /// The listener is called once a deleted replica's log can no longer change its directory.
@@ -63,42 +72,77 @@ public final class LeavingLogs {
 
     /// Any thread may call it.
     void setStalled(Set<Path> directories) {
-        removals.setBlocked(directories);
+        removals.setStalled(directories);
     }
 
-    /// Completes the removals that concern a replica's log, and then opens it.
+    /// Completes the removals that concern a replica's log: an earlier log has to give up the name, and this one
+    /// may be on its way to the trash.
     ///
-    /// @return false, without running `open`, if that would wait for a disk that hangs
-    boolean runOnceNameIsFree(TopicIdPartition id, Runnable open) {
-        if (!followsRemoval(id)) {
-            open.run();
-            return true;
+    /// @return false if that would wait for a disk that hangs
+    boolean freeNames(TopicIdPartition id) {
+        return removals.finish(id.topicPartition()) && removals.finish(TrashNames.of(id.topicId(), id.partition()));
+    }
+
+    /// Does the renames that [LogDirs#getOrCreate] would: of the replica's log out of the trash, and of another
+    /// topic's log that has the name. To be called after [#freeNames].
+    ///
+    /// @return false if that would wait for a disk that hangs
+    boolean renameFor(TopicIdPartition id, LogConfig config) {
+        TopicPartition partition = id.topicPartition();
+        PartitionLog renamed = logs.trash().get(id.topicId(), id.partition());
+        if (renamed == null
+                && logs.get(partition) instanceof PartitionLog other
+                && !other.topicId().equals(id.topicId())
+                && !other.topicId().equals(Uuid.ZERO)) {
+            renamed = other;
         }
-        return !removals.isBlocked(id.topicPartition())
-                && !isInStalledTrash(id)
-                && removals.runBetween(() -> {
-                    removals.finish(id.topicPartition());
-                    finishTrashing(TrashNames.of(id.topicId(), id.partition()));
-                    open.run();
-                });
+        return renamed == null
+                || runAndWait(
+                        List.of(partition, TrashNames.of(id.topicId(), id.partition())),
+                        renamed,
+                        () -> logs.getOrCreate(id, config),
+                        // The topic may have been deleted again, and nothing looks for its log under this name then.
+                        () -> removeFiles(partition, logs.trash()::add));
     }
 
-    /// Whether an earlier log has to give up the name, or this one has to leave the trash.
-    private boolean followsRemoval(TopicIdPartition id) {
-        TopicPartition name = TrashNames.of(id.topicId(), id.partition());
-        // In the order in which a log passes them.
-        return removals.isPending(id.topicPartition())
-                || trashing.containsKey(name)
-                || removals.isPending(name)
-                || logs.trash().get(id.topicId(), id.partition()) != null;
+    /// Sets aside the log of a replica that stays on this node. If its disk hangs, that may happen later or not at
+    /// all, and the replica cannot be opened until then.
+    void replace(PartitionLog log, Consumer<TopicPartition> files) {
+        TopicPartition partition = log.topicPartition();
+        var _ = runAndWait(List.of(partition), log, () -> files.accept(partition), () -> {});
     }
 
-    private boolean isInStalledTrash(TopicIdPartition id) {
-        TopicPartition name = TrashNames.of(id.topicId(), id.partition());
-        return !logs.stalled().isEmpty()
-                && (removals.isBlocked(trashing.getOrDefault(name, name))
-                        || (logs.trash().get(id.topicId(), id.partition()) instanceof PartitionLog log
-                                && logs.stalled().contains(log.logDir())));
+    /// Throws what the action throws. One that has not begun when the wait ends is not run.
+    ///
+    /// @param afterLateAction run instead of the caller, if the action succeeds after the wait has ended
+    /// @return false if the wait has ended because a disk hangs
+    private boolean runAndWait(
+            List<TopicPartition> names, PartitionLog log, Runnable action, Runnable afterLateAction) {
+        var outcome = new CompletableFuture<Optional<RuntimeException>>();
+        removals.add(names, log.logDir(), LogRemovals.AT_ONCE, () -> {
+            if (outcome.isCancelled()) {
+                return;
+            }
+            try {
+                action.run();
+            } catch (RuntimeException e) {
+                if (!outcome.complete(Optional.of(e))) {
+                    LOG.warn("A log cannot be renamed partition={}", names.getFirst(), e);
+                }
+                return;
+            }
+            if (!outcome.complete(Optional.empty())) {
+                afterLateAction.run();
+            }
+        });
+        var _ = removals.finish(names.getFirst());
+        if (outcome.cancel(false)) {
+            return false;
+        }
+        outcome.join().ifPresent(failure -> {
+            throw failure;
+        });
+        return true;
     }
 
     void delete(TopicPartition partition) {
@@ -132,8 +176,8 @@ public final class LeavingLogs {
                 logs.delete(partition);
             }
         };
-        if (!remove(partition, files, check)) {
-            removals.add(partition, log.logDir(), check, () -> removeFiles(partition, files));
+        if (!remove(List.of(partition), files, check)) {
+            removals.add(List.of(partition), log.logDir(), check, () -> removeFiles(partition, files));
         }
         return true;
     }
@@ -148,8 +192,7 @@ public final class LeavingLogs {
     /// Touches no file. If the replica is assigned here again, it gets a new log in a directory that works.
     private void forgetIfInFailedDirectory(TopicPartition partition) {
         if (logs.get(partition) instanceof PartitionLog log && locations.isOffline(log.logDir())) {
-            removals.finish(partition);
-            addRemoval(partition, () -> removeFiles(partition, logs::setAside));
+            addRemoval(List.of(partition), () -> removeFiles(partition, logs::setAside));
         }
     }
 
@@ -167,18 +210,10 @@ public final class LeavingLogs {
                 onTrashed.accept(new TopicIdPartition(topicId, partition));
             }
         };
-        if (!remove(partition, move)) {
-            removals.finish(partition);
-            addRemoval(partition, () -> removeFiles(partition, move));
+        List<TopicPartition> names = List.of(partition, name);
+        if (!remove(names, move, LogRemovals.AT_ONCE)) {
+            addRemoval(names, () -> removeFiles(partition, move));
         }
-    }
-
-    private void finishTrashing(TopicPartition name) {
-        TopicPartition partition = trashing.get(name);
-        if (partition != null) {
-            removals.finish(partition);
-        }
-        removals.finish(name);
     }
 
     /// The topic ids of the logs that are in the trash or on their way, by their names there.
@@ -191,18 +226,25 @@ public final class LeavingLogs {
 
     /// Deletes a log of the trash, or sets it aside. Removals run in order, so the log has arrived by then.
     void dropTrashed(TopicPartition name, boolean delete) {
-        addRemoval(name, () -> removeFiles(name, delete ? logs.trash()::purge : logs.trash()::setAside));
+        if (dropping.add(name)) {
+            addRemoval(List.of(name), () -> {
+                dropping.remove(name);
+                removeFiles(name, delete ? logs.trash()::purge : logs.trash()::setAside);
+            });
+        }
     }
 
     /// @return whether the replica was online, so that `files` is called
     private boolean remove(TopicPartition partition, Consumer<TopicPartition> files) {
-        return remove(partition, files, LogRemovals.AT_ONCE);
+        return remove(List.of(partition), files, LogRemovals.AT_ONCE);
     }
 
-    private boolean remove(TopicPartition partition, Consumer<TopicPartition> files, CompletableFuture<?> due) {
+    /// @param names the replica's, and any that its log will get
+    private boolean remove(List<TopicPartition> names, Consumer<TopicPartition> files, CompletableFuture<?> due) {
+        TopicPartition partition = names.getFirst();
         Partition it = retire.apply(partition);
         if (it != null) {
-            removals.add(partition, directoryOf(partition), due, () -> {
+            removals.add(names, directoryOf(partition), due, () -> {
                 // An event loop that is still inside with earlier appends must not find the log locked for an fsync.
                 var _ = it.whilePaused(() -> Boolean.TRUE);
                 removeFiles(partition, files);
@@ -211,8 +253,8 @@ public final class LeavingLogs {
         return it != null;
     }
 
-    private void addRemoval(TopicPartition name, Runnable removal) {
-        removals.add(name, directoryOf(name), LogRemovals.AT_ONCE, removal);
+    private void addRemoval(List<TopicPartition> names, Runnable removal) {
+        removals.add(names, directoryOf(names.getFirst()), LogRemovals.AT_ONCE, removal);
     }
 
     /// @param name of a log, or of one that is in the trash or on its way there

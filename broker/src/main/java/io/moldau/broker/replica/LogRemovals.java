@@ -3,190 +3,246 @@ package io.moldau.broker.replica;
 import io.moldau.common.FaultHandler;
 import io.moldau.common.TopicPartition;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
-import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Deletes or sets aside the logs of replicas that have left this node, one after the other on a background thread.
-/// Each takes fsyncs, and the metadata loader must not wait long for them: leader changes on other disks are behind
-/// it.
+/// Renames the folders of logs that leave this node or its trash, on a thread for each log directory. Each rename
+/// takes fsyncs, and the metadata loader must not hang with them: leader changes on other disks are behind it.
 ///
 /// A crash before a removal leaves a log that [StrayLogs] finds. Thread-safe; bounded by the number of logs.
 final class LogRemovals {
     /// On a healthy disk the logs of a deleted topic are gone when its deletion is acknowledged.
-    private static final long PATIENCE_MS = 500;
+    private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /// A hung fsync is detected only after a minute, and a removal can also wait for another directory, to cancel a
+    /// move.
+    private static final long OVERDUE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     static final CompletableFuture<?> AT_ONCE = CompletableFuture.completedFuture(null);
 
-    /// @param directory of the log, null if there is none
-    /// @param due until it completes, only [#finish] runs the action
-    private record Removal(Runnable action, @Nullable Path directory, CompletableFuture<?> due) {}
+    private static final class Removal {
+        final List<TopicPartition> names;
+        final Lane lane;
+        final Runnable action;
+        boolean started;
 
-    private final Executor background;
-    private final FaultHandler faults;
-
-    /// Held while a removal runs. Fair, so that the metadata loader waits for one removal and not for all.
-    private final ReentrantLock running = new ReentrantLock(true);
-
-    // Guarded by this. A removal stays in the map until it is done.
-    private final SequencedMap<TopicPartition, Removal> pending = new LinkedHashMap<>();
-    private Set<Path> blocked = Set.of();
-    private @Nullable Removal current;
-    private boolean draining;
-    private final Semaphore drained = new Semaphore(0);
-
-    LogRemovals(Executor background, FaultHandler faults) {
-        this.background = background;
-        this.faults = faults;
+        Removal(List<TopicPartition> names, Lane lane, Runnable action) {
+            this.names = names;
+            this.lane = lane;
+            this.action = action;
+        }
     }
 
-    void add(TopicPartition partition, @Nullable Path directory, CompletableFuture<?> due, Runnable removal) {
-        synchronized (this) {
-            pending.put(partition, new Removal(removal, directory, due));
+    /// The removals of one directory.
+    private static final class Lane {
+        final Executor thread;
+        final SequencedSet<Removal> due = new LinkedHashSet<>();
+
+        /// Held while a removal runs, since a stopping node runs the last ones on its own thread.
+        final ReentrantLock running = new ReentrantLock();
+
+        boolean draining;
+        volatile boolean stalled;
+
+        /// The running removal has outlasted a wait, so that further waits need not run out too.
+        boolean overdue;
+
+        Lane(Executor thread) {
+            this.thread = thread;
         }
-        var _ = due.whenComplete((_, _) -> {
-            // Only the action cancels it, and must not start itself again.
-            if (!due.isCancelled()) {
-                drain();
+
+        boolean hangs() {
+            return stalled || overdue;
+        }
+    }
+
+    private final FaultHandler faults;
+    private final Map<Path, Lane> byDirectory = new HashMap<>();
+    private final Lane withoutDirectory;
+    private final List<Lane> lanes = new ArrayList<>();
+
+    // Guards the lanes' state too. A removal stays in the map until it is done.
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Condition progress = lock.newCondition();
+    private final Map<TopicPartition, List<Removal>> pending = new HashMap<>();
+
+    LogRemovals(Collection<Path> directories, Supplier<Executor> newThread, FaultHandler faults) {
+        this.faults = faults;
+        directories.forEach(it -> byDirectory.put(it, new Lane(newThread.get())));
+        withoutDirectory = new Lane(newThread.get());
+        directories.forEach(it -> lanes.add(byDirectory.get(it)));
+        lanes.add(withoutDirectory);
+    }
+
+    /// Earlier removals of these names become due, and precede it.
+    ///
+    /// @param names that no new log may take before it is done
+    /// @param directory of the log, null if there is none
+    /// @param due until it completes, only [#finish] or a later removal starts it
+    void add(List<TopicPartition> names, @Nullable Path directory, CompletableFuture<?> due, Runnable action) {
+        var removal = new Removal(names, laneOf(names.getFirst(), directory), action);
+        change(() -> {
+            for (TopicPartition name : names) {
+                List<Removal> ofName = pending.computeIfAbsent(name, _ -> new ArrayList<>(1));
+                ofName.forEach(LogRemovals::append);
+                ofName.add(removal);
             }
         });
+        var _ = due.whenComplete((_, _) -> change(() -> append(removal)));
     }
 
-    /// Removals in these directories wait, in their order, since one that hangs would hold up all others.
-    void setBlocked(Set<Path> directories) {
-        synchronized (this) {
-            if (blocked.equals(directories)) {
-                return;
-            }
-            blocked = Set.copyOf(directories);
+    /// A log that is being renamed is not found under either name.
+    private Lane laneOf(TopicPartition name, @Nullable Path directory) {
+        List<Removal> earlier = removalsOf(name);
+        return earlier.isEmpty() ? byDirectory.getOrDefault(directory, withoutDirectory) : earlier.getLast().lane;
+    }
+
+    private static void append(Removal removal) {
+        if (!removal.started) {
+            removal.lane.due.add(removal);
         }
-        drain();
     }
 
-    boolean isPending(TopicPartition partition) {
-        return removalOf(partition) != null;
+    /// Removals in these directories wait, in their order.
+    void setStalled(Set<Path> directories) {
+        change(() -> byDirectory.forEach((directory, lane) -> lane.stalled = directories.contains(directory)));
     }
 
-    /// Whether the partition's removal is on a disk that hangs.
-    synchronized boolean isBlocked(TopicPartition partition) {
-        return isBlocked(pending.get(partition));
-    }
-
-    private boolean isBlocked(@Nullable Removal removal) {
-        return removal instanceof Removal(Runnable _, Path directory, CompletableFuture<?> _)
-                && directory != null
-                && blocked.contains(directory);
-    }
-
-    private synchronized boolean hangs() {
-        return isBlocked(current);
-    }
-
-    /// Runs a step between two removals, for one that needs what they lock.
+    /// Runs the removals of that name before others, and waits for them, so that it can have a new log.
     ///
-    /// @return false, without running it, once the running removal is found to hang
-    boolean runBetween(Runnable step) {
+    /// @return false if they may be waiting for a disk that hangs, and are not done
+    boolean finish(TopicPartition name) {
+        if (removalsOf(name).isEmpty()) {
+            return true;
+        }
+        change(() ->
+                removalsOf(name).reversed().stream().filter(it -> !it.started).forEach(it -> it.lane.due.addFirst(it)));
+        lock.lock();
         try {
-            do {
-                if (hangs()) {
-                    return false;
+            for (Removal removal : removalsOf(name)) {
+                Lane lane = removal.lane;
+                if (!await(
+                        OVERDUE_NANOS, () -> lane.hangs() || !removalsOf(name).contains(removal))) {
+                    lane.overdue = true;
                 }
-            } while (!running.tryLock(PATIENCE_MS, TimeUnit.MILLISECONDS));
-        } catch (InterruptedException e) {
+            }
+            return removalsOf(name).isEmpty();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private List<Removal> removalsOf(TopicPartition name) {
+        lock.lock();
+        try {
+            return List.copyOf(pending.getOrDefault(name, List.of()));
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Waits a moment for all removals that are due.
+    void awaitBriefly() {
+        var _ = await(PATIENCE_NANOS, () -> lanes.stream().noneMatch(it -> it.draining && !it.hangs()));
+    }
+
+    private boolean await(long nanos, BooleanSupplier done) {
+        lock.lock();
+        try {
+            for (long left = nanos; left > 0 && !done.getAsBoolean(); ) {
+                left = progress.awaitNanos(left);
+            }
+            return done.getAsBoolean();
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return false;
-        }
-        try {
-            step.run();
-            return true;
         } finally {
-            running.unlock();
+            lock.unlock();
         }
     }
 
-    private void drain() {
-        synchronized (this) {
-            if (draining) {
-                return;
-            }
-            draining = true;
-            drained.drainPermits();
-        }
-        try {
-            background.execute(this::finishAll);
-        } catch (RejectedExecutionException e) {
-            // The node is stopping.
-            finishAll();
-        }
-    }
-
-    /// Waits a moment for all removals.
-    void awaitBriefly() {
-        synchronized (this) {
-            if (!draining) {
-                return;
-            }
-        }
-        try {
-            var _ = drained.tryAcquire(PATIENCE_MS, TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    /// Carries out the partition's removal now, if there is one, so that it can have a new log.
-    void finish(TopicPartition partition) {
-        if (removalOf(partition) == null) {
-            return;
-        }
-        running.lock();
-        Removal removal = begin(partition);
-        try {
-            if (removal != null) {
-                removal.action().run();
-            }
-        } catch (RuntimeException e) {
-            faults.handle("removing the log of " + partition, e);
-        } finally {
-            synchronized (this) {
-                pending.remove(partition, removal);
-                current = null;
-            }
-            running.unlock();
-        }
-    }
-
-    private synchronized @Nullable Removal begin(TopicPartition partition) {
-        current = pending.get(partition);
-        return current;
-    }
-
+    /// Runs those that are due on this thread, except in stalled directories.
     void finishAll() {
-        for (TopicPartition next = next(); next != null; next = next()) {
-            finish(next);
+        lanes.stream().filter(it -> !it.stalled).forEach(this::drain);
+    }
+
+    /// Changes the state, and then starts the lanes that have work.
+    private void change(Runnable change) {
+        List<Lane> started;
+        lock.lock();
+        try {
+            change.run();
+            started = lanes.stream()
+                    .filter(it -> !it.draining && !it.stalled && !it.due.isEmpty())
+                    .toList();
+            started.forEach(it -> it.draining = true);
+            progress.signalAll();
+        } finally {
+            lock.unlock();
         }
-    }
-
-    private synchronized @Nullable Removal removalOf(TopicPartition partition) {
-        return pending.get(partition);
-    }
-
-    private synchronized @Nullable TopicPartition next() {
-        for (Map.Entry<TopicPartition, Removal> it : pending.entrySet()) {
-            if (it.getValue().due().isDone() && !isBlocked(it.getValue())) {
-                return it.getKey();
+        for (Lane lane : started) {
+            try {
+                lane.thread.execute(() -> drain(lane));
+            } catch (RejectedExecutionException _) {
+                // The node is stopping.
+                drain(lane);
             }
         }
-        draining = false;
-        drained.release();
-        return null;
+    }
+
+    private void drain(Lane lane) {
+        lane.running.lock();
+        try {
+            for (Removal next = next(lane); next != null; next = next(lane)) {
+                run(next);
+            }
+        } finally {
+            lane.running.unlock();
+        }
+    }
+
+    private @Nullable Removal next(Lane lane) {
+        lock.lock();
+        try {
+            lane.overdue = false;
+            if (lane.stalled || lane.due.isEmpty()) {
+                lane.draining = false;
+                progress.signalAll();
+                return null;
+            }
+            Removal next = lane.due.removeFirst();
+            next.started = true;
+            return next;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void run(Removal removal) {
+        try {
+            removal.action.run();
+        } catch (RuntimeException e) {
+            faults.handle("removing the log of " + removal.names.getFirst(), e);
+        } finally {
+            change(() -> removal.names.forEach(name -> pending.computeIfPresent(name, (_, all) -> {
+                all.remove(removal);
+                return all.isEmpty() ? null : all;
+            })));
+        }
     }
 }

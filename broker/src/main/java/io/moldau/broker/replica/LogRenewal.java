@@ -274,7 +274,7 @@ public final class LogRenewal {
         return log.isOutdated() || log.refusal() != null;
     }
 
-    /// Its rename would hold up the metadata loader.
+    /// Its rename would not begin, and the replica would be offline meanwhile.
     private boolean isStalled(PartitionLog log) {
         return logs.stalled().contains(log.logDir());
     }
@@ -340,7 +340,7 @@ public final class LogRenewal {
                 : Step.of(registration, partitions.localId(), partitions.image().cluster()::isActive);
     }
 
-    /// Each log takes fsyncs on the metadata loader's thread, so the rest wait behind newer metadata.
+    /// The metadata loader waits for the fsyncs of each log, so the rest wait behind newer metadata.
     private Set<TopicPartition> beginSome() {
         var begun = new HashSet<TopicPartition>();
         long start = time.nanoseconds();
@@ -373,11 +373,7 @@ public final class LogRenewal {
         giveUp(log);
         partitions.forget(partition);
         try {
-            if (kept.hasOnlyCopy(log)) {
-                logs.setAside(partition);
-            } else {
-                logs.setAsideCorrupt(partition);
-            }
+            partitions.leaving().replace(log, kept.hasOnlyCopy(log) ? logs::setAside : logs::setAsideCorrupt);
         } catch (ApiException | StorageException e) {
             // The partition comes back with its old log, and the next look tries again.
             LOG.warn("A log cannot be set aside now partition={} reason={}", partition, e.getMessage());

@@ -134,10 +134,10 @@ public final class PartitionRegistry implements AutoCloseable {
         logs.onOffline(this::directoryFailed);
     }
 
-    /// From now on these threads remove the logs of replicas that leave, and not the one that publishes metadata.
-    /// To be called before any metadata is published.
-    public void removeLogsOn(Executor background) {
-        leaving.removeOn(background);
+    /// Each log directory gets a thread that removes the logs of replicas that leave, instead of the one that
+    /// publishes metadata. To be called before any metadata is published.
+    public void removeLogsOn(Supplier<Executor> newThread) {
+        leaving.removeOn(newThread);
     }
 
     /// With several log directories, each gets threads of its own for appends, and one for changes of its replicas. To
@@ -342,12 +342,18 @@ public final class PartitionRegistry implements AutoCloseable {
         if (now instanceof HostedPartition.Offline) {
             return null;
         }
-        if (!leaving.runOnceNameIsFree(id, () -> openLog(id, registration, settings))) {
-            String reason = "its log, or an earlier one of that name, waits for a disk that does not respond";
-            openRetries.failed(id.topicPartition(), reason);
-            hosted.put(id.topicPartition(), new HostedPartition.Offline(reason));
+        if (leaving.freeNames(id)) {
+            openLog(id, registration, settings);
+        } else {
+            awaitDisk(id);
         }
         return get(id.topicPartition()) instanceof HostedPartition.Online(Partition it) ? it : null;
+    }
+
+    private void awaitDisk(TopicIdPartition id) {
+        String reason = "its log, or an earlier one of that name, waits for a disk that does not respond";
+        openRetries.failed(id.topicPartition(), reason);
+        hosted.put(id.topicPartition(), new HostedPartition.Offline(reason));
     }
 
     private void openLog(TopicIdPartition id, PartitionRegistration registration, TopicSettings settings) {
@@ -357,6 +363,10 @@ public final class PartitionRegistry implements AutoCloseable {
             return;
         }
         try {
+            if (!leaving.renameFor(id, settings.log())) {
+                awaitDisk(id);
+                return;
+            }
             PartitionLog log = logs.getOrCreate(id, settings.log());
             settle(id, new HostedPartition.Online(new Partition(id, log, settings, services)));
         } catch (StorageException e) {

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +26,8 @@ import org.slf4j.LoggerFactory;
 /// a log in or out renames its folder and copies nothing.
 ///
 /// Thread-safe, as long as one thread at a time works on a partition. Changes take a lock, because a log that a full
-/// disk left under its topic's name is moved by the thread that next needs that name.
+/// disk left under its topic's name is moved by the thread that next needs that name. Each directory has its own,
+/// so that one which hangs holds up no other.
 public final class LogTrash {
     private static final Logger LOG = LoggerFactory.getLogger(LogTrash.class);
 
@@ -51,12 +53,25 @@ public final class LogTrash {
     /// another directory had the same name.
     private final Map<TopicPartition, TopicPartition> displaced = new ConcurrentHashMap<>();
 
+    private final Map<Path, Object> locks = new ConcurrentHashMap<>();
+
     /// @param untouched settings under which nothing is deleted from a log
     LogTrash(Owner owner, LogEnvironment environment, LogConfig untouched, Map<TopicPartition, PartitionLog> live) {
         this.owner = owner;
         this.environment = environment;
         this.untouched = untouched;
         this.live = live;
+    }
+
+    /// Changes the log of that name under the lock of its directory, if it still has the name then.
+    private void change(Map<TopicPartition, PartitionLog> logs, TopicPartition name, Consumer<PartitionLog> change) {
+        if (logs.get(name) instanceof PartitionLog found) {
+            synchronized (locks.computeIfAbsent(found.logDir(), _ -> new Object())) {
+                if (logs.get(name) instanceof PartitionLog log) {
+                    change.accept(log);
+                }
+            }
+        }
     }
 
     /// Takes its logs out of those that were found on disk.
@@ -72,7 +87,8 @@ public final class LogTrash {
     /// Takes a log that was found on disk under the name of another topic's log.
     ///
     /// @return the log with its old name if the trash has one of that partition, or its directory is offline
-    synchronized @Nullable PartitionLog addDisplaced(PartitionLog log) {
+    @Nullable
+    PartitionLog addDisplaced(PartitionLog log) {
         var name = TrashNames.of(log.topicId(), log.topicPartition().partition());
         if (trashed.containsKey(name)) {
             return log;
@@ -101,12 +117,15 @@ public final class LogTrash {
         }
     }
 
-    private synchronized void moveDisplaced(TopicPartition name) {
-        var log = trashed.get(name);
-        if (log != null && displaced.containsKey(name) && owner.at(log.logDir()).isOnline()) {
-            rename(log, trashed, name, trashed, name, untouched);
+    private void moveDisplaced(TopicPartition name) {
+        if (displaced.containsKey(name)) {
+            change(trashed, name, log -> {
+                if (displaced.containsKey(name) && owner.at(log.logDir()).isOnline()) {
+                    rename(log, trashed, name, trashed, name, untouched);
+                }
+            });
+            displaced.remove(name);
         }
-        displaced.remove(name);
     }
 
     private @Nullable PartitionLog remove(TopicPartition name) {
@@ -144,14 +163,22 @@ public final class LogTrash {
     /// Fsyncs and closes the partition's log, and frees its name.
     ///
     /// @throws ApiException if the disk is full; the log keeps its name then
-    public synchronized void add(TopicPartition partition) {
+    public void add(TopicPartition partition) {
         var log = live.get(partition);
         if (log == null) {
             return;
         }
         var name = TrashNames.of(log.topicId(), partition.partition());
         owner.cancelMove(partition);
-        // From a directory that was missing while the topic was last undeleted.
+        // From a directory that was missing while the topic was last undeleted. No thread holds two locks.
+        if (trashed.get(name) instanceof PartitionLog earlier
+                && !earlier.logDir().equals(log.logDir())) {
+            setAside(name);
+        }
+        change(live, partition, it -> moveIn(it, partition, name));
+    }
+
+    private void moveIn(PartitionLog log, TopicPartition partition, TopicPartition name) {
         setAside(name);
         try {
             rename(log, live, partition, trashed, name, untouched);
@@ -179,7 +206,7 @@ public final class LogTrash {
         }
     }
 
-    private synchronized void restore(TopicIdPartition partition, LogConfig config) {
+    private void restore(TopicIdPartition partition, LogConfig config) {
         if (unmoved.contains(partition.topicPartition())) {
             add(partition.topicPartition());
         }
@@ -197,8 +224,7 @@ public final class LogTrash {
         if (!isLive) {
             moveDisplacedBeforeUse(name, partition.topicPartition());
         }
-        var log = trashed.get(name);
-        if (log == null) {
+        if (!trashed.containsKey(name)) {
             return;
         }
         if (isLive) {
@@ -211,12 +237,14 @@ public final class LogTrash {
             owner.setFilesAside(occupant);
             live.remove(partition.topicPartition());
         }
-        if (displaced.containsKey(name)) {
-            live.put(partition.topicPartition(), log);
-            remove(name);
-        } else {
-            rename(log, trashed, name, live, partition.topicPartition(), config);
-        }
+        change(trashed, name, log -> {
+            if (displaced.containsKey(name)) {
+                live.put(partition.topicPartition(), log);
+                remove(name);
+            } else {
+                rename(log, trashed, name, live, partition.topicPartition(), config);
+            }
+        });
         environment.watchList().add(partition.topicPartition());
     }
 
@@ -285,31 +313,37 @@ public final class LogTrash {
     /// Deletes a log of the trash with the next round of maintenance.
     ///
     /// @param name by [TrashNames]
-    public synchronized void purge(TopicPartition name) {
-        var log = trashed.get(name);
-        if (log != null) {
-            owner.deleteFiles(log);
-            remove(name);
-        }
+    public void purge(TopicPartition name) {
+        // In the order in which a log passes them, since another thread may be moving it.
         for (var partition : unmoved) {
-            var left = live.get(partition);
-            if (left != null && name.equals(TrashNames.of(left.topicId(), partition.partition()))) {
-                owner.deleteFiles(left);
-                live.remove(partition, left);
-                unmoved.remove(partition);
+            if (live.get(partition) instanceof PartitionLog found && hasTrashName(found, name)) {
+                change(live, partition, left -> {
+                    if (hasTrashName(left, name)) {
+                        owner.deleteFiles(left);
+                        live.remove(partition, left);
+                        unmoved.remove(partition);
+                    }
+                });
             }
         }
+        change(trashed, name, log -> {
+            owner.deleteFiles(log);
+            remove(name);
+        });
+    }
+
+    private static boolean hasTrashName(PartitionLog log, TopicPartition name) {
+        return name.equals(TrashNames.of(log.topicId(), log.topicPartition().partition()));
     }
 
     /// Keeps a log of the trash as a stray.
     ///
     /// @param name by [TrashNames]
-    public synchronized void setAside(TopicPartition name) {
-        var log = trashed.get(name);
-        if (log != null) {
+    public void setAside(TopicPartition name) {
+        change(trashed, name, log -> {
             owner.setFilesAside(log);
             remove(name);
-        }
+        });
     }
 
     void clear() {

@@ -128,7 +128,7 @@ public final class ReplicaComponent implements Component {
                         followerThrottle,
                         kept),
                 metrics);
-        partitions.removeLogsOn(node.tasks().awaited());
+        partitions.removeLogsOn(() -> node.tasks().awaitedThread("log-removal"));
         int writers = Math.max(2, Runtime.getRuntime().availableProcessors());
         partitions.writeOn(
                 () -> node.tasks().pool("log-writer", writers),

@@ -211,7 +211,7 @@ public final class DataNode implements AutoCloseable {
                         diskThreads,
                         Replication.NONE.maxLagNanos(),
                         Replication.NONE.eligibility()));
-        partitions.removeLogsOn(diskThreads);
+        partitions.removeLogsOn(() -> diskThreads);
         publisher = new PartitionChangesPublisher(
                 partitions, (of, topic) -> settings.getOrDefault(topic, new TopicSettings(LogConfig.DEFAULTS, 1)));
         sessions = new FetchSessions(sessionSlots, random);
