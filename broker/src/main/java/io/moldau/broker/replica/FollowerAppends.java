@@ -57,6 +57,9 @@ final class FollowerAppends {
     /// Owned by the mailbox. By this node's metadata, which is newer than its registration; the leader's may not be.
     private boolean inSync;
 
+    /// Owned by the mailbox: whether it is an eligible leader outside the ISR (KIP-966).
+    private boolean eligible;
+
     /// Owned by the mailbox: see [#wasInSync].
     private boolean joined;
 
@@ -93,6 +96,7 @@ final class FollowerAppends {
     void onRegistration(PartitionRegistration registration) {
         int localId = partition.services.localId();
         inSync = registration.isr().contains(localId);
+        eligible = registration.elr().contains(localId);
         // An election alone can make it the last member, which the ISR keeps when there is no leader.
         joined = inSync && (joined || registration.leader() != PartitionRegistration.NO_LEADER);
         beingAdded = registration.addingReplicas().contains(localId) && !inSync;
@@ -360,8 +364,13 @@ final class FollowerAppends {
 
     void truncateOtherHistory(FollowerTerm term, long offset, FollowerCallback callback) {
         stepThatWaits(term, callback, () -> {
-            if (offset < log.view().logEndOffset()) {
-                partition.services.replication().truncations().keep(log, offset, term);
+            if (isEmpty() && eligible) {
+                // It has been in sync with this history, and must still reach the high watermark if it is elected.
+                return;
+            }
+            long from = Math.max(offset, log.view().localLogStartOffset());
+            if (from < log.view().logEndOffset()) {
+                partition.services.replication().truncations().keep(log, from, term);
             }
             log.truncateTo(offset);
             afterCut();

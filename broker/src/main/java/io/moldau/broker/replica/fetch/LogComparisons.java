@@ -21,6 +21,7 @@ import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Compares a follower's batches with its leader's where leader epochs prove nothing
@@ -64,7 +65,7 @@ final class LogComparisons implements AutoCloseable {
     private void proceed(Job job, CommonPrefix search) {
         services.background().execute(() -> {
             if (search.isFound()) {
-                job.partition().truncateOtherHistory(job.term(), search.provenBelow(), job.callback());
+                truncate(job, search.provenBelow());
                 return;
             }
             BatchId own;
@@ -77,20 +78,47 @@ final class LogComparisons implements AutoCloseable {
                 fail(job, Errors.KAFKA_STORAGE_ERROR, e);
                 return;
             }
-            var _ = leader.fetch(
-                            request(job, search.next()), services.settings().timeoutMs())
-                    .whenComplete((answer, failure) -> {
-                        if (answer == null) {
-                            fail(job, Errors.NETWORK_EXCEPTION, failure);
-                            return;
-                        }
-                        try (answer) {
-                            proceed(job, search.after(compare(own, answer.response(), search.next())));
-                        } catch (ApiException e) {
-                            fail(job, e.error(), e);
-                        }
-                    });
+            fetch(job, search.next(), data -> proceed(job, search.after(compare(own, data, search.next()))));
         });
+    }
+
+    /// A log that shares no batch with the leader's proves nothing by its start either. It would join the ISR
+    /// without the leader's earlier records, so it starts where the leader does, unless the tier has them.
+    private void truncate(Job job, long offset) {
+        Partition partition = job.partition();
+        if (offset > partition.log().view().logStartOffset()
+                || offset <= partition.tier().pointer().endOffset()) {
+            partition.truncateOtherHistory(job.term(), offset, job.callback());
+            return;
+        }
+        fetch(job, offset - 1, data -> {
+            long start = switch (Errors.forCode(data.errorCode())) {
+                case NONE, OFFSET_OUT_OF_RANGE -> Math.clamp(data.logStartOffset(), 0, offset);
+                case OFFSET_MOVED_TO_TIERED_STORAGE -> offset;
+                case Errors error -> throw new ApiException(error);
+            };
+            services.background().execute(() -> partition.truncateOtherHistory(job.term(), start, job.callback()));
+        });
+    }
+
+    /// @param next throws an [ApiException] if the response does not say
+    private void fetch(Job job, long offset, Consumer<PartitionData> next) {
+        var _ = leader.fetch(request(job, offset), services.settings().timeoutMs())
+                .whenComplete((answer, failure) -> {
+                    if (answer == null) {
+                        fail(job, Errors.NETWORK_EXCEPTION, failure);
+                        return;
+                    }
+                    try (answer) {
+                        FetchResponseData response = answer.response();
+                        next.accept(response.responses().stream()
+                                .flatMap(topic -> topic.partitions().stream())
+                                .findFirst()
+                                .orElseThrow(() -> new ApiException(Errors.forCode(response.errorCode()))));
+                    } catch (ApiException e) {
+                        fail(job, e.error(), e);
+                    }
+                });
     }
 
     private static @Nullable BatchId ownBatch(Partition partition, long offset) throws IOException {
@@ -123,12 +151,7 @@ final class LogComparisons implements AutoCloseable {
                         new FetchTopic().setTopicId(job.partition().topicId()).setPartitions(List.of(wanted))));
     }
 
-    /// @throws ApiException if the response does not say
-    private static CommonPrefix.Result compare(@Nullable BatchId own, FetchResponseData response, long offset) {
-        PartitionData data = response.responses().stream()
-                .flatMap(topic -> topic.partitions().stream())
-                .findFirst()
-                .orElseThrow(() -> new ApiException(Errors.forCode(response.errorCode())));
+    private static CommonPrefix.Result compare(@Nullable BatchId own, PartitionData data, long offset) {
         Errors error = Errors.forCode(data.errorCode());
         return switch (error) {
             case NONE ->

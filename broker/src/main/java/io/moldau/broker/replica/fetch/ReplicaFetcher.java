@@ -19,6 +19,7 @@ import io.moldau.common.FaultHandler;
 import io.moldau.common.Uuid;
 import io.moldau.common.time.Time;
 import io.moldau.common.time.Timer;
+import io.moldau.log.LogView;
 import io.moldau.log.dir.CorruptLogs;
 import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.metadata.partition.EpochGenerations;
@@ -161,7 +162,18 @@ final class ReplicaFetcher {
         }
 
         boolean needsComparison() {
-            return !compared && state != null && EpochGenerations.differ(state.lastFetchedEpoch(), term.leaderEpoch());
+            if (compared || state == null) {
+                return false;
+            }
+            // An empty log has no epoch that could show another history, in which it has deleted these offsets.
+            return state.lastFetchedEpoch() < 0
+                    ? term.leaderEpoch() >= EpochGenerations.MIN_SKIP && state.fetchOffset() > 0 && isEmpty()
+                    : EpochGenerations.differ(state.lastFetchedEpoch(), term.leaderEpoch());
+        }
+
+        private boolean isEmpty() {
+            LogView view = partition.log().view();
+            return view.logStartOffset() == view.logEndOffset();
         }
 
         /// Whether it fetches from elsewhere than the leader was told, or its log begins elsewhere.
