@@ -1,6 +1,7 @@
 package io.moldau.broker.replica;
 
 import io.moldau.common.ApiException;
+import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
 import io.moldau.log.PartitionLog;
@@ -14,6 +15,7 @@ import io.moldau.metadata.image.publisher.MetadataPublisher;
 import io.moldau.metadata.partition.PartitionRegistration;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiPredicate;
@@ -41,6 +43,9 @@ public final class StrayLogs implements MetadataPublisher {
     private final BiPredicate<PartitionLog, MetadataImage> deletesLater;
     private boolean looked;
     private Set<TopicPartition> unlooked = Set.of();
+
+    /// Those of them whose partition the metadata has lacked. One that is added again meanwhile is another.
+    private final Set<TopicPartition> lost = new HashSet<>();
 
     /// For a node that cannot tell whether the metadata is newer than its logs.
     public StrayLogs(int localId, LogDirs logs) {
@@ -81,6 +86,9 @@ public final class StrayLogs implements MetadataPublisher {
             return;
         }
         var pending = logs.recovery().pending();
+        logs.recovery().pendingLogs().stream()
+                .filter(it -> isLost(it, newImage))
+                .forEach(it -> lost.add(it.topicPartition()));
         List<PartitionLog> strays;
         if (looked) {
             strays = strays(newImage, it -> unlooked.contains(it) && !pending.contains(it));
@@ -97,10 +105,12 @@ public final class StrayLogs implements MetadataPublisher {
         for (PartitionLog log : strays) {
             PartitionRegistration trashed = newImage.trash()
                     .partition(log.topicId(), log.topicPartition().partition());
-            if (trashed != null && trashed.replicas().contains(localId)) {
+            boolean wasLost = lost.remove(log.topicPartition());
+            if (!wasLost && trashed != null && trashed.replicas().contains(localId)) {
                 continue; // It is for TrashedLogs.
             }
-            boolean keep = newImage.isRecoveryUnfinished()
+            boolean keep = wasLost
+                    || newImage.isRecoveryUnfinished()
                     || (!deletedTopics.contains(log.topicId()) && !wasMovedAway(log, newImage));
             if (!keep && deletesLater.test(log, newImage)) {
                 LOG.info("A moved log is deleted once its tier is checked partition={}", log.topicPartition());
@@ -124,6 +134,11 @@ public final class StrayLogs implements MetadataPublisher {
         }
     }
 
+    private static boolean isLost(TopicIdPartition log, MetadataImage image) {
+        return image.topics().topic(log.topicId()) instanceof TopicImage topic
+                && topic.partition(log.partition()) == null;
+    }
+
     private boolean wasMovedAway(PartitionLog log, MetadataImage image) {
         PartitionRegistration partition =
                 image.liveOrTrashed(log.topicId(), log.topicPartition().partition());
@@ -136,7 +151,7 @@ public final class StrayLogs implements MetadataPublisher {
     private List<PartitionLog> strays(MetadataImage image, Predicate<TopicPartition> among) {
         var strays = new ArrayList<PartitionLog>();
         for (PartitionLog log : logs.logs()) {
-            if (among.test(log.topicPartition()) && isStray(log, image)) {
+            if (among.test(log.topicPartition()) && (lost.contains(log.topicPartition()) || isStray(log, image))) {
                 strays.add(log);
             }
         }

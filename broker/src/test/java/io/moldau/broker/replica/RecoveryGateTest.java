@@ -18,6 +18,7 @@ import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.MetadataProvenance;
 import io.moldau.metadata.image.loader.LoaderManifest;
 import io.moldau.metadata.image.publisher.MetadataPublisher;
+import io.moldau.metadata.record.Id;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.PartitionChangeRecord;
 import io.moldau.metadata.record.PartitionRecord;
@@ -180,6 +181,25 @@ class RecoveryGateTest {
         assertThat(logs.get(new TopicPartition("slow", 0))).isNull();
         assertThat(logs.get(new TopicPartition("sound", 0))).isNotNull();
         assertThat(heard).isEmpty();
+    }
+
+    @Test
+    void theLogOfALostPartitionIsSetAsideAlthoughItIsAddedAgainMeanwhile() throws Exception {
+        Id slow = MetadataRecords.id(SLOW);
+        publish(delta -> delta.replay(MetadataRecords.of(
+                TopicRecord.newBuilder().setName("slow").setTopicId(slow).build())));
+        publish(delta -> delta.replay(MetadataRecords.of(PartitionRecord.newBuilder()
+                .setTopicId(slow)
+                .addReplicas(1)
+                .addIsr(1)
+                .setLeader(1)
+                .build())));
+
+        recover();
+
+        assertThat(heard).containsExactly("leads slow 0");
+        assertThat(logs.get(new TopicPartition("slow", 0))).isNull();
+        assertThat(logs.strays().get(DATA)).anyMatch(it -> it.startsWith("slow-0."));
     }
 
     @Test
