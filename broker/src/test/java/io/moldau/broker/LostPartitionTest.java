@@ -3,29 +3,37 @@ package io.moldau.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.common.hazard.Hazard;
+import io.moldau.metadata.image.TierPointer;
 import io.moldau.testing.Await;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A recovery of the quorum takes an added partition back, and an operator adds it again.
 @RunsIn(Part.CI)
@@ -38,7 +46,7 @@ class LostPartitionTest {
     private final Path data;
     private final TestCluster cluster;
 
-    LostPartitionTest(@TempDir Path data) {
+    LostPartitionTest(@TempDir Path data) throws IOException {
         this.data = data;
         cluster = new TestCluster(data)
                 .add(CONTROLLER, "process.roles", "controller", "listeners", "CONTROLLER://" + address);
@@ -52,15 +60,17 @@ class LostPartitionTest {
         }
         for (int id : List.of(CONTROLLER, 1, 2)) {
             cluster.set(id, "controller.quorum.voters", CONTROLLER + "@" + address)
-                    .set(id, "min.insync.replicas", "1");
+                    .set(id, "min.insync.replicas", "1")
+                    .set(id, "remote.log.storage.system.enable", "true")
+                    .set(id, "moldau.store.url", "file:" + Files.createDirectories(data.resolve("store")))
+                    .set(id, "remote.log.manager.task.interval.ms", "100");
         }
     }
 
-    @BeforeEach
-    void addAPartitionAfterACopy() throws Exception {
+    private void addAPartitionAfterACopy(Map<String, String> configs) throws Exception {
         cluster.start();
         try (Admin admin = admin()) {
-            admin.createTopics(List.of(new NewTopic(LOST.topic(), Map.of(0, List.of(1, 2)))))
+            admin.createTopics(List.of(new NewTopic(LOST.topic(), Map.of(0, List.of(1, 2))).configs(configs)))
                     .all()
                     .get();
         }
@@ -75,16 +85,23 @@ class LostPartitionTest {
         cluster.close();
     }
 
-    @Test
-    void itsOldLogDoesNotPassForAReplicaOfTheNewOne() throws Exception {
+    @ParameterizedTest(name = "deleted records: {0}")
+    @ValueSource(ints = {0, 1, 2})
+    void itsOldLogDoesNotPassForAReplicaOfTheNewOne(int deleted) throws Exception {
+        addAPartitionAfterACopy(Map.of());
         send("old 0", "old 1");
+        try (Admin admin = admin()) {
+            admin.deleteRecords(Map.of(LOST, RecordsToDelete.beforeOffset(deleted)))
+                    .all()
+                    .get();
+        }
         stopAll();
-        Path log = data.resolve("node-2").resolve(LOST.toString());
-        Files.move(log, data.resolve("old-log"));
+        AcceptedMetadataTest.copy(data.resolve("node-2"), data.resolve("before"));
         recover();
-        // As if broker 2 had stopped before it looked at that log.
+        // As if broker 2 had registered, and stopped before it got the metadata.
         cluster.stop(2);
-        Files.move(data.resolve("old-log"), log);
+        Files.move(data.resolve("node-2"), data.resolve("after"));
+        Files.move(data.resolve("before"), data.resolve("node-2"));
 
         addPartition();
         send("new 0", "new 1", "new 2");
@@ -93,11 +110,12 @@ class LostPartitionTest {
         cluster.stop(1);
 
         assertThat(values(3)).containsExactly("new 0", "new 1", "new 2");
-        assertThat(cluster.hazards(2).all()).anyMatch(it -> it.kind() == Hazard.COMMITTED_RECORDS_AT_RISK);
+        assertThat(cluster.hazards(2).count(Hazard.COMMITTED_RECORDS_AT_RISK)).isEqualTo(deleted < 2 ? 1 : 0);
     }
 
     @Test
     void aClientThatKnewTheOldOneFindsTheLeaderOfTheNewOne() throws Exception {
+        addAPartitionAfterACopy(Map.of());
         cluster.stop(1);
         try (var producer = producer()) {
             producer.send(new ProducerRecord<>(LOST.topic(), LOST.partition(), null, "old"))
@@ -113,6 +131,41 @@ class LostPartitionTest {
         }
 
         assertThat(values(1)).containsExactly("new");
+    }
+
+    @Test
+    void aConsumerWithAnOffsetAndEpochOfTheOldOneSkipsNothing() throws Exception {
+        addAPartitionAfterACopy(Map.of());
+        stopAll();
+        recover();
+        addPartition();
+        send("new 0", "new 1", "new 2");
+
+        assertThat(values(new OffsetAndMetadata(2, Optional.of(0), ""), 1)).startsWith("new 0");
+    }
+
+    @Test
+    void itsTieredRecordsDoNotReturnAtAnElection() throws Exception {
+        addAPartitionAfterACopy(Map.of("remote.storage.enable", "true", "local.retention.ms", "1"));
+        send("old 0");
+        Await.until("the upload", WAIT, () -> pointer() instanceof TierPointer tier && tier.hasRecords());
+        stopAll();
+        recover();
+        addPartition();
+        Await.until("the new pointer", WAIT, () -> pointer() != null);
+
+        cluster.stop(1);
+        send("new 0");
+
+        assertThat(values(1)).containsExactly("new 0");
+    }
+
+    private @Nullable TierPointer pointer() {
+        var image = cluster.node(2).metadata().image();
+        return image.tiers()
+                .pointers(Objects.requireNonNull(image.topics().topic(LOST.topic()))
+                        .id())
+                .get(LOST.partition());
     }
 
     private void stopAll() {
@@ -173,13 +226,17 @@ class LostPartitionTest {
     }
 
     private List<String> values(int count) {
+        return values(new OffsetAndMetadata(0), count);
+    }
+
+    private List<String> values(OffsetAndMetadata from, int count) {
         var values = new ArrayList<String>();
         try (var consumer = new KafkaConsumer<>(
                 Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers()),
                 new StringDeserializer(),
                 new StringDeserializer())) {
             consumer.assign(List.of(LOST));
-            consumer.seek(LOST, 0);
+            consumer.seek(LOST, from);
             Await.until(count + " records are read", WAIT, () -> {
                 consumer.poll(Duration.ofMillis(100)).forEach(record -> values.add(record.value()));
                 return values.size() >= count;

@@ -10,6 +10,7 @@ import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TierPointer;
 import io.moldau.metadata.message.CommitTierRequest;
 import io.moldau.metadata.message.CommitTierResponse;
+import io.moldau.metadata.partition.EpochGenerations;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
@@ -20,6 +21,9 @@ import java.util.Map;
 
 /// Changes the metadata of tiered storage. This is the fence: a deposed leader can upload, but never commit.
 public final class CommitTier {
+    /// With any leader epoch above them, a generation still has the 18 digits that an object's name allows.
+    private static final int GENERATION_BITS = 24;
+
     public static final NodeCall<CommitTierRequest, CommitTierResponse> CALL = new NodeCall<>(
             "commitTier",
             20_050,
@@ -55,9 +59,12 @@ public final class CommitTier {
             }
             case START -> {
                 PartitionTierRecord start = request.getStart();
-                record.setPartitionTier(ledBySender(image, request, start)
+                Uuid topicId = MetadataRecords.uuid(start.getTopicId());
+                TierPointer current = ledBySender(image, request, start);
+                boolean isFirst = !image.tiers().pointers(topicId).containsKey(start.getPartitionId());
+                record.setPartitionTier((isFirst ? first(request.getLeaderEpoch()) : current)
                         .startingAt(start.getStartOffset())
-                        .toRecord(MetadataRecords.uuid(start.getTopicId()), start.getPartitionId()));
+                        .toRecord(topicId, start.getPartitionId()));
             }
             case PURGED_TOPIC ->
                 record.setRemovedTier(RemovedTierRecord.newBuilder()
@@ -66,6 +73,14 @@ public final class CommitTier {
             case CHANGE_NOT_SET -> throw new ApiException(Errors.INVALID_REQUEST, "The request names no change.");
         }
         return ControllerResult.atomic(List.of(record.build()), CommitTierResponse.getDefaultInstance());
+    }
+
+    /// After older metadata was brought back, the store may have manifests of a partition of this number that was
+    /// lost. They must not look like later ones of this tier, so its generations skip with the epochs.
+    private static TierPointer first(int leaderEpoch) {
+        return leaderEpoch < EpochGenerations.MIN_SKIP
+                ? TierPointer.NONE
+                : new TierPointer((long) leaderEpoch << GENERATION_BITS, 0, 0, -1, 0, "");
     }
 
     private static TierPointer ledBySender(MetadataImage image, CommitTierRequest request, PartitionTierRecord of) {
