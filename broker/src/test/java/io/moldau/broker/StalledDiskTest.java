@@ -9,12 +9,7 @@ import io.moldau.log.PartitionLog;
 import io.moldau.log.storage.LogFile;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.NioLogStorage;
-import io.moldau.metadata.controller.OperatorCalls;
-import io.moldau.metadata.controller.op.TrashCalls;
-import io.moldau.metadata.message.OperateRequest;
-import io.moldau.metadata.message.UndeleteTopicRequest;
 import io.moldau.metadata.partition.PartitionRegistration;
-import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.testing.Await;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
@@ -227,10 +222,10 @@ class StalledDiskTest {
             hangingCall = "rename";
             gate = new CountDownLatch(1);
             try {
-                undelete(cluster, topicId, "deleted");
+                cluster.undelete(topicId, "deleted");
                 Await.until("a rename that hangs", () -> !waitingThreads.isEmpty());
                 admin.deleteTopics(List.of("deleted")).all().get();
-                undelete(cluster, topicId, "renamed");
+                cluster.undelete(topicId, "renamed");
 
                 assertThat(send(producer, "renamed", 1).get(1, TimeUnit.MINUTES).offset())
                         .isOne();
@@ -315,7 +310,7 @@ class StalledDiskTest {
                 admin.deleteTopics(List.of("alone")).all().get();
                 Await.until("a removal that hangs", () -> !waitingThreads.isEmpty());
                 if (undeletes) {
-                    undelete(cluster, trashed, "deleted");
+                    cluster.undelete(trashed, "deleted");
                 } else {
                     cluster.node(2).logDirs().prefer(new TopicPartition("alone", 1), data.resolve("healthy"));
                     admin.createTopics(List.of(new NewTopic("alone", Map.of(0, List.of(2), 1, List.of(2)))))
@@ -430,7 +425,7 @@ class StalledDiskTest {
                         "the stall", () -> !cluster.node(2).logDirs().stalled().isEmpty());
                 hangingCall = "rename";
 
-                undelete(cluster, topicId, "deleted");
+                cluster.undelete(topicId, "deleted");
 
                 assertThat(send(producer, "deleted", 1).get(1, TimeUnit.MINUTES).offset())
                         .isOne();
@@ -483,21 +478,6 @@ class StalledDiskTest {
         }
         Await.until("the trash", () -> cluster.node(2).logDirs().trash().logs().size() == 2);
         return topicId;
-    }
-
-    private static void undelete(TestCluster cluster, Uuid topicId, String name) throws Exception {
-        var undelete = UndeleteTopicRequest.newBuilder()
-                .setTopicId(MetadataRecords.id(topicId))
-                .setName(name);
-        var request = OperateRequest.newBuilder()
-                .setCall(TrashCalls.UNDELETE.key())
-                .setBody(undelete.build().toByteString())
-                .setPrincipal("User:test");
-        cluster.node(1)
-                .view()
-                .controller()
-                .call(OperatorCalls.OPERATE, request.build())
-                .get();
     }
 
     /// The removal of partition 0 has to wait, and must hold up neither that of partition 1 nor the metadata.

@@ -7,8 +7,13 @@ import io.moldau.common.Uuid;
 import io.moldau.common.hazard.Hazards;
 import io.moldau.common.memory.MemoryBudget;
 import io.moldau.log.storage.LogStorage;
+import io.moldau.metadata.controller.OperatorCalls;
+import io.moldau.metadata.controller.op.TrashCalls;
+import io.moldau.metadata.message.OperateRequest;
+import io.moldau.metadata.message.UndeleteTopicRequest;
 import io.moldau.metadata.quorum.ratis.RecoveredDirectory;
 import io.moldau.metadata.quorum.ratis.SurvivingLog;
+import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.recovery.RecoveredMetadata;
 import io.moldau.metadata.recovery.RecoverySources;
 import io.moldau.testing.FreePorts;
@@ -160,6 +165,17 @@ final class TestCluster implements AutoCloseable {
         for (int id : settings.keySet()) {
             set(id, "controller.quorum.voters", "").set(id, "controller.quorum.bootstrap.servers", address);
         }
+    }
+
+    void undelete(Uuid topicId, String name) throws Exception {
+        var undelete = UndeleteTopicRequest.newBuilder()
+                .setTopicId(MetadataRecords.id(topicId))
+                .setName(name);
+        var request = OperateRequest.newBuilder()
+                .setCall(TrashCalls.UNDELETE.key())
+                .setBody(undelete.build().toByteString())
+                .setPrincipal("User:test");
+        node(1).view().controller().call(OperatorCalls.OPERATE, request.build()).get();
     }
 
     Hazards hazards(int id) {

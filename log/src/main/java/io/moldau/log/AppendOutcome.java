@@ -27,8 +27,16 @@ public sealed interface AppendOutcome {
             implements AppendOutcome {}
 
     /// An idempotent producer sent again what is in the log already; nothing was appended.
-    record Duplicate(long baseOffset, long lastOffset, long logAppendTimeMs, long logStartOffset)
-            implements AppendOutcome {}
+    ///
+    /// @param createTimeDiffers whether only its sequences are those of the stored batch; false with LogAppendTime
+    record Duplicate(
+            long baseOffset, long lastOffset, long logAppendTimeMs, long logStartOffset, boolean createTimeDiffers)
+            implements AppendOutcome {
+
+        public Duplicate(long baseOffset, long lastOffset, long logAppendTimeMs, long logStartOffset) {
+            this(baseOffset, lastOffset, logAppendTimeMs, logStartOffset, false);
+        }
+    }
 
     /// Nothing was appended yet: the batch would be the first of its transaction in this log, so the transaction
     /// coordinator is asked first (KIP-890), and then the batch comes again with this guard.

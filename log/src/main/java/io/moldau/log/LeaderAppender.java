@@ -133,7 +133,11 @@ final class LeaderAppender {
             if (check instanceof SequenceCheck.Duplicate(long first, long last, long timestamp)) {
                 long appendTime = settings.rules().logAppendTime() ? timestamp : -1;
                 return new AppendOutcome.Duplicate(
-                        first, last, appendTime, content.state().view().logStartOffset());
+                        first,
+                        last,
+                        appendTime,
+                        content.state().view().logStartOffset(),
+                        appendTime < 0 && timestamp != batch.maxTimestamp());
             }
             if (check instanceof SequenceCheck.Refused(Errors error, String message)) {
                 return reject(error, message + " (" + partition() + ")");

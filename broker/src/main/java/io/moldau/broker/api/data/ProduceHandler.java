@@ -423,6 +423,12 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
                             .setLogStartOffset(partition.logStartOffset());
                     acknowledge(partition, leaderEpoch, it.lastOffset(), answer);
                 }
+                case AppendOutcome.Duplicate it
+                when FalseDuplicates.isOfFormerName(it, partition, partitions.image()) -> {
+                    fail(answer, Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, FalseDuplicates.MESSAGE);
+                    answer.setLogStartOffset(partition.logStartOffset());
+                    decided();
+                }
                 case AppendOutcome.Duplicate it -> {
                     answer.setBaseOffset(it.baseOffset())
                             .setLogAppendTimeMs(it.logAppendTimeMs())

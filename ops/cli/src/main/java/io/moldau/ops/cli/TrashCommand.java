@@ -143,6 +143,11 @@ final class TrashCommand {
             value.put("leaderlessPartitions", response.getLeaderlessPartitions());
             value.put("partitionsWithLostReplicas", response.getShrunkPartitions());
             print(value, text(wanted, entry, response));
+            if (!wanted.equals(entry.getName())) {
+                context()
+                        .note("The topic has kept its id. Restart clients that have used it as " + entry.getName()
+                                + " before they use the new name.");
+            }
             return DONE;
         }
 

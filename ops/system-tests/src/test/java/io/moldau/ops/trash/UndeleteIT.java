@@ -95,7 +95,10 @@ class UndeleteIT {
         delete("orders");
         assertThat(topics("undelete", "orders").toString()).contains("2 topics in the trash");
 
-        topics("undelete", first.toString(), "--as", "old").succeeded();
+        assertThat(topics("undelete", first.toString(), "--as", "old")
+                        .succeeded()
+                        .toString())
+                .contains("Restart clients");
         topics("undelete", second.toString()).succeeded();
         cluster.startAgain(3);
 

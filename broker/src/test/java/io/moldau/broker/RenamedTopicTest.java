@@ -1,0 +1,61 @@
+package io.moldau.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.common.Uuid;
+import io.moldau.metadata.image.TopicImage;
+import io.moldau.testing.Await;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A topic is undeleted under another name.
+class RenamedTopicTest {
+
+    @ParameterizedTest
+    @ValueSource(strings = {"CreateTime", "LogAppendTime"})
+    void newRecordsOfAProducerThatKeptRunningAreNoDuplicates(String timestampType, @TempDir Path data)
+            throws Exception {
+        try (var cluster = TestCluster.combined(data, 1).start();
+                var admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
+                var producer = new KafkaProducer<>(
+                        Map.<String, Object>of(
+                                "bootstrap.servers", cluster.bootstrapServers(), "metadata.max.age.ms", 100),
+                        new StringSerializer(),
+                        new StringSerializer())) {
+            var topic = new NewTopic("old", 1, (short) 1).configs(Map.of("message.timestamp.type", timestampType));
+            admin.createTopics(List.of(topic)).all().get();
+            producer.send(record("old", 1)).get();
+            producer.send(record("old", 2)).get();
+            Uuid topicId = Objects.requireNonNull(
+                            cluster.node(1).metadata().image().topics().topic("old"))
+                    .id();
+            admin.deleteTopics(List.of("old")).all().get();
+            // The client fails on one id under two names, so it must have seen the deletion.
+            Await.until(
+                    "the client creates the topic again",
+                    () -> cluster.node(1).metadata().image().topics().topic("old") instanceof TopicImage it
+                            && !it.id().equals(topicId));
+            cluster.undelete(topicId, "new");
+            Await.until(
+                    "the new name",
+                    () -> cluster.node(1).metadata().image().topics().topic("new") != null);
+
+            assertThat(producer.send(record("new", 3)).get().offset()).isEqualTo(2);
+            assertThat(producer.send(record("new", 4)).get().offset()).isEqualTo(3);
+        }
+    }
+
+    private static ProducerRecord<String, String> record(String topic, long timestamp) {
+        return new ProducerRecord<>(topic, 0, timestamp, "key", "value");
+    }
+}
