@@ -105,8 +105,9 @@ abstract class BrokerChangeCommand extends ClusterCommand {
         @Override
         int run(Drain drain) {
             int id = drain.broker();
+            boolean isRegistered = drain.cluster().brokers().stream().anyMatch(broker -> broker.id() == id);
             boolean changed = drain.change(Action.UNDRAIN);
-            if (drain.cluster().brokers().stream().anyMatch(broker -> broker.id() == id)) {
+            if (isRegistered) {
                 drain.awaitRest();
             }
             print(
@@ -157,19 +158,18 @@ abstract class BrokerChangeCommand extends ClusterCommand {
             // Before any change, since it fails with --bootstrap-controller.
             boolean runs = isRunning(cluster, id);
             if (dryRun) {
-                if (runs) {
-                    drain.warnOfKeptFiles();
-                }
+                drain.warnOfKeptFiles(runs);
                 return preview(drain, before, aboutVote);
             }
             drain.requirePossible(before, "Correct that, and run the command again.");
             context().note(drain.preview(before) + aboutVote);
             drain.change(Action.DRAIN);
             drain.await();
-            if (isRunning(cluster, id)) {
+            runs = isRunning(cluster, id);
+            if (runs) {
                 drain.awaitTieredLogs();
-                drain.warnOfKeptFiles();
             }
+            drain.warnOfKeptFiles(runs);
             if (losesVote(cluster, id)) {
                 context()
                         .note(new QuorumRemoveCommand(context())

@@ -122,7 +122,12 @@ record Drain(Cluster cluster, ToolContext context, int broker) {
     }
 
     /// Nothing reports a broker's hazards once it is removed.
-    void warnOfKeptFiles() {
+    void warnOfKeptFiles(boolean runs) {
+        if (!runs) {
+            context.note("Broker " + broker
+                    + " does not run, so its hazards were not checked. Keep its disks if it had any.");
+            return;
+        }
         try {
             BrokerHazards.read(cluster, broker).stream()
                     .filter(it -> KEPT_FILES.contains(it.kind()))
