@@ -137,6 +137,9 @@ class RecoveredMetadataTest {
 
         assertThat(partition().hasLeader()).isTrue();
         assertThat(addPartition("orders")).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
+
+        image = apply(image, image.history().recovery().finished().toRecord());
+        assertThat(addPartition("orders")).as("after --finish").isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
     }
 
     private static MetadataRecord topic(String name, Id id) {

@@ -112,11 +112,13 @@ public final class CreatePartitions {
                             + " is stored, so most of them would lose their state. To spread the load, reassign the"
                             + " partitions.");
         }
+        int leaderEpoch = firstLeaderEpoch(topic);
         for (String offsets : OFFSET_TOPICS) {
-            if (mayKeepOffsetsOfLostPartitions(image, offsets)) {
+            if ((leaderEpoch > 0 || image.isRecoveryUnfinished()) && mayKeepOffsetsOfLostPartitions(image, offsets)) {
                 throw new ApiException(
                         Errors.COORDINATOR_NOT_AVAILABLE,
-                        "After the recovery of the quorum, partitions can be added once all partitions of " + offsets
+                        "After a recovery or restore of the metadata, partitions can be added once all partitions of "
+                                + offsets
                                 + " accept writes. Until then, consumers could skip records because of the offsets of a"
                                 + " lost partition. Start the brokers that are down.");
             }
@@ -131,7 +133,6 @@ public final class CreatePartitions {
         List<List<Integer>> placements = placements(image, request.assignments(), added, replicationFactor);
         quota.take(added);
         Id id = MetadataRecords.id(topic.id());
-        int leaderEpoch = firstLeaderEpoch(topic);
         for (int i = 0; i < added; i++) {
             int partition = existing + i;
             records.add(MetadataRecords.of(
@@ -155,7 +156,7 @@ public final class CreatePartitions {
 
     /// A coordinator deletes the offsets of partitions that did not exist at its election as soon as it can write.
     private boolean mayKeepOffsetsOfLostPartitions(MetadataImage image, String name) {
-        if (!image.isRecoveryUnfinished() || !(image.topics().topic(name) instanceof TopicImage offsets)) {
+        if (!(image.topics().topic(name) instanceof TopicImage offsets)) {
             return false;
         }
         PartitionRules rules = new TopicRules(image, settings).of(name);
