@@ -28,13 +28,12 @@ public sealed interface AppendOutcome {
 
     /// An idempotent producer sent again what is in the log already; nothing was appended.
     ///
-    /// @param createTimeDiffers whether only its sequences are those of the stored batch; false with LogAppendTime
-    record Duplicate(
-            long baseOffset, long lastOffset, long logAppendTimeMs, long logStartOffset, boolean createTimeDiffers)
+    /// @param otherTimestamp that of the stored batch, or -1 if the producer has sent the same again
+    record Duplicate(long baseOffset, long lastOffset, long logAppendTimeMs, long logStartOffset, long otherTimestamp)
             implements AppendOutcome {
 
         public Duplicate(long baseOffset, long lastOffset, long logAppendTimeMs, long logStartOffset) {
-            this(baseOffset, lastOffset, logAppendTimeMs, logStartOffset, false);
+            this(baseOffset, lastOffset, logAppendTimeMs, logStartOffset, logAppendTimeMs);
         }
     }
 

@@ -137,7 +137,7 @@ final class LeaderAppender {
                         last,
                         appendTime,
                         content.state().view().logStartOffset(),
-                        appendTime < 0 && timestamp != batch.maxTimestamp());
+                        appendTime >= 0 || timestamp != batch.maxTimestamp() ? timestamp : -1);
             }
             if (check instanceof SequenceCheck.Refused(Errors error, String message)) {
                 return reject(error, message + " (" + partition() + ")");

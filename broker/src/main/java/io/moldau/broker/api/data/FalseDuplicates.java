@@ -4,6 +4,7 @@ import io.moldau.broker.replica.Partition;
 import io.moldau.log.AppendOutcome;
 import io.moldau.metadata.image.MetadataImage;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// A client counts sequences by topic name, and the log by topic. After an undelete under another name, a producer
 /// that kept running starts at 0 again, and its new batches look like retries of its first ones.
@@ -13,15 +14,20 @@ final class FalseDuplicates {
 
     private FalseDuplicates() {}
 
-    /// A retry has the timestamp of the stored batch. With LogAppendTime only the clocks can tell.
-    static boolean isOfFormerName(AppendOutcome.Duplicate duplicate, Partition partition, MetadataImage image) {
-        Map<String, Long> deletedMs = image.trash().formerNames().byId().get(partition.topicId());
+    /// Whether the stored batch is from before the deletion. Its timestamp alone may be an old event's, and a
+    /// different one alone proves nothing either, since some clients give each retry the current time.
+    static boolean isOfFormerName(
+            AppendOutcome.Duplicate duplicate, String topic, @Nullable Map<String, Long> deletedMs) {
         return deletedMs != null
+                && duplicate.otherTimestamp() >= 0
                 && deletedMs.entrySet().stream()
-                        .filter(it ->
-                                !it.getKey().equals(partition.topicPartition().topic()))
-                        .anyMatch(it -> duplicate.logAppendTimeMs() < 0
-                                ? duplicate.createTimeDiffers()
-                                : duplicate.logAppendTimeMs() <= it.getValue());
+                        .anyMatch(it -> !it.getKey().equals(topic) && duplicate.otherTimestamp() <= it.getValue());
+    }
+
+    static boolean isOfFormerName(AppendOutcome.Duplicate duplicate, Partition partition, MetadataImage image) {
+        return isOfFormerName(
+                duplicate,
+                partition.topicPartition().topic(),
+                image.trash().formerNames().byId().get(partition.topicId()));
     }
 }
