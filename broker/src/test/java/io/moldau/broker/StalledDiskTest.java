@@ -183,31 +183,26 @@ class StalledDiskTest {
     }
 
     @Test
-    void aBrokerWhoseMetadataWaitsForTheDiskReportsItAndKeepsServing() throws Exception {
+    void thePlacementOfANewLogDoesNotWaitForTheFreeSpace() throws Exception {
         placement = "free-bytes";
         try (var cluster = start();
                 var admin = Admin.create(Map.of("bootstrap.servers", cluster.address(1, "PLAINTEXT")));
                 var producer = producer(cluster)) {
-            send(producer, "alone", 0).get();
-            Thread roll = startRollThatHangs(log(cluster, "alone"));
+            Await.until(
+                    "the first check",
+                    () -> log(cluster, "alone").space().state().usableBytes() >= 0);
+            hangingThread = "metadata-loader";
+            hangingCall = "usableBytes";
+            gate = new CountDownLatch(1);
             try {
-                Await.until("a roll that hangs", () -> waitingThreads.contains("roll"));
-                // The placement of a new log reads the free space of each directory.
-                hangingThread = "";
-                hangingCall = "usableBytes";
                 admin.createTopics(List.of(new NewTopic("new", Map.of(0, List.of(2)))))
                         .all()
                         .get();
 
-                Await.until(
-                        "the hazard",
-                        () -> cluster.hazards(2).all().stream()
-                                .anyMatch(it -> it.text().contains("metadata waits")));
-                send(producer, "led", 1).get(1, TimeUnit.MINUTES);
-                assertThat(partition(cluster, "led", 1).isr()).hasSize(2);
+                assertThat(send(producer, "new", 0).get(1, TimeUnit.MINUTES).offset())
+                        .isZero();
             } finally {
                 gate.countDown();
-                roll.join();
             }
         }
     }

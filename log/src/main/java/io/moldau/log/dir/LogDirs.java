@@ -451,7 +451,12 @@ public final class LogDirs implements AutoCloseable {
                         .count();
     }
 
+    /// By the last check, because the caller must not wait for a disk that hangs.
     private long usable(LogDirectory directory) {
+        long known = directory.space().state().usableBytes();
+        if (known >= 0) {
+            return known;
+        }
         try {
             return storage.usableBytes(directory.path());
         } catch (IOException e) {
