@@ -6,6 +6,7 @@ import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.log.PartitionLog;
+import io.moldau.log.dir.TrashNames;
 import io.moldau.log.storage.LogFile;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.NioLogStorage;
@@ -229,6 +230,34 @@ class StalledDiskTest {
             }
             assertThat(send(producer, "renamed", 0).get(1, TimeUnit.MINUTES).offset())
                     .isOne();
+        }
+    }
+
+    /// On a disk that is always this slow, a second attempt would be late too.
+    @Test
+    void anUndeleteThatCompletesLateIsNotRepeated() throws Exception {
+        try (var cluster = start();
+                var producer = producer(cluster)) {
+            Uuid topicId = moveToTrash(cluster, producer);
+            hangingCall = "rename";
+            hangingSuffix = TrashNames.of(topicId, 0).toString();
+            gate = new CountDownLatch(1);
+            try {
+                cluster.undelete(topicId, "deleted");
+                Await.until(
+                        "the stall", () -> !cluster.node(2).logDirs().stalled().isEmpty());
+                send(producer, "deleted", 1).get(1, TimeUnit.MINUTES);
+            } finally {
+                CountDownLatch first = gate;
+                gate = new CountDownLatch(1);
+                first.countDown();
+            }
+            try {
+                assertThat(send(producer, "deleted", 0).get(1, TimeUnit.MINUTES).offset())
+                        .isOne();
+            } finally {
+                gate.countDown();
+            }
         }
     }
 

@@ -12,6 +12,7 @@ import io.moldau.log.dir.TrashNames;
 import io.moldau.log.storage.StorageException;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TierPointer;
+import io.moldau.metadata.image.TopicImage;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,7 @@ public final class LeavingLogs {
 
     private final LogDirs logs;
     private final ReplicaLocations locations;
+    private final Supplier<MetadataImage> image;
     private final Partition.Services services;
     private final Function<TopicPartition, @Nullable Partition> retire;
     private volatile LogRemovals removals;
@@ -51,10 +53,12 @@ public final class LeavingLogs {
     LeavingLogs(
             LogDirs logs,
             ReplicaLocations locations,
+            Supplier<MetadataImage> image,
             Partition.Services services,
             Function<TopicPartition, @Nullable Partition> retire) {
         this.logs = logs;
         this.locations = locations;
+        this.image = image;
         this.services = services;
         this.retire = retire;
         this.removals = new LogRemovals(List.of(), () -> Runnable::run, services.faults());
@@ -101,8 +105,15 @@ public final class LeavingLogs {
                         List.of(partition, TrashNames.of(id.topicId(), id.partition())),
                         renamed,
                         () -> logs.getOrCreate(id, config),
-                        // The topic may have been deleted again, and nothing looks for its log under this name then.
-                        () -> removeFiles(partition, logs.trash()::add));
+                        () -> trashIfDeleted(id));
+    }
+
+    /// [TrashedLogs] has missed a deletion that was published before the log got its name.
+    private void trashIfDeleted(TopicIdPartition id) {
+        if (!(image.get().topics().topic(id.topic()) instanceof TopicImage topic
+                && topic.id().equals(id.topicId()))) {
+            removeFiles(id.topicPartition(), logs.trash()::add);
+        }
     }
 
     /// Sets aside the log of a replica that stays on this node. If its disk hangs, that may happen later or not at

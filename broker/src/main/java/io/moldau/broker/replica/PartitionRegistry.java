@@ -130,7 +130,7 @@ public final class PartitionRegistry implements AutoCloseable {
                 new ReplicationThrottle(time::nanoseconds, 50, TimeUnit.MILLISECONDS.toNanos(100)),
                 new AtomicReference<>(),
                 new ConcurrentHashMap<>());
-        this.leaving = new LeavingLogs(logs, locations, services, this::retire);
+        this.leaving = new LeavingLogs(logs, locations, image, services, this::retire);
         logs.onOffline(this::directoryFailed);
     }
 
@@ -351,7 +351,7 @@ public final class PartitionRegistry implements AutoCloseable {
     }
 
     private void awaitDisk(TopicIdPartition id) {
-        String reason = "its log, or an earlier one of that name, waits for a disk that does not respond";
+        String reason = "its log, or an earlier one of that name, waits for a disk that does not respond.";
         openRetries.failed(id.topicPartition(), reason);
         hosted.put(id.topicPartition(), new HostedPartition.Offline(reason));
     }
