@@ -364,7 +364,7 @@ final class FollowerAppends {
 
     void truncateOtherHistory(FollowerTerm term, long offset, FollowerCallback callback) {
         stepThatWaits(term, callback, () -> {
-            if (isEmpty() && eligible) {
+            if (isEmpty() && (inSync || eligible)) {
                 // It has been in sync with this history, and must still reach the high watermark if it is elected.
                 return;
             }
