@@ -46,6 +46,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.TopicPartitionReplica;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
@@ -254,6 +255,79 @@ class StalledDiskTest {
             }
             try {
                 assertThat(send(producer, "deleted", 0).get(1, TimeUnit.MINUTES).offset())
+                        .isOne();
+            } finally {
+                gate.countDown();
+            }
+        }
+    }
+
+    @Test
+    void aTopicThatIsPurgedDuringALateUndeleteLeavesNoLog() throws Exception {
+        try (var cluster = start();
+                var admin = Admin.create(Map.of("bootstrap.servers", cluster.address(1, "PLAINTEXT")));
+                var producer = producer(cluster)) {
+            Uuid topicId = moveToTrash(cluster, producer);
+            hangingCall = "rename";
+            hangingSuffix = TrashNames.of(topicId, 0).toString();
+            gate = new CountDownLatch(1);
+            try {
+                cluster.undelete(topicId, "deleted");
+                Await.until("a rename that hangs", () -> !waitingThreads.isEmpty());
+                admin.deleteTopics(List.of("deleted")).all().get();
+                Await.until(
+                        "the deletion",
+                        () -> cluster.node(2).metadata().image().trash().contains(topicId));
+                // The log is on its way back into the trash when the purge arrives.
+                waitingThreads.clear();
+                hangingSuffix = "deleted-0";
+                CountDownLatch first = gate;
+                gate = new CountDownLatch(1);
+                first.countDown();
+                Await.until("the second rename", () -> !waitingThreads.isEmpty());
+
+                var purge = new AlterConfigOp(new ConfigEntry("moldau.topic.trash.ms", "0"), AlterConfigOp.OpType.SET);
+                admin.incrementalAlterConfigs(
+                                Map.of(new ConfigResource(ConfigResource.Type.BROKER, ""), List.of(purge)))
+                        .all()
+                        .get();
+                Await.until(
+                        "the purge",
+                        () -> !cluster.node(2).metadata().image().trash().contains(topicId));
+                assertThatANewTopicIsServed(cluster, admin, producer);
+            } finally {
+                gate.countDown();
+            }
+            var logs = cluster.node(2).logDirs();
+            Await.until(
+                    "no log",
+                    () -> logs.get(new TopicPartition("deleted", 0)) == null
+                            && logs.trash().logs().isEmpty());
+        }
+    }
+
+    @Test
+    void theRemovalOfALogThatMovesToAHungDiskHoldsUpNoOtherOfItsSource() throws Exception {
+        try (var cluster = start();
+                var admin = Admin.create(Map.of("bootstrap.servers", cluster.address(1, "PLAINTEXT")));
+                var producer = producer(cluster)) {
+            Uuid trashed = moveToTrash(cluster, producer);
+            send(producer, "alone", 1).get();
+            hangingSuffix = ".log";
+            gate = new CountDownLatch(1);
+            try {
+                var _ = admin.alterReplicaLogDirs(Map.of(
+                        new TopicPartitionReplica("alone", 1, 2),
+                        data.resolve("sick").toString()));
+                Await.until("a move that hangs", () -> !waitingThreads.isEmpty());
+                admin.deleteTopics(List.of("alone")).all().get();
+                Await.until(
+                        "the deletion",
+                        () -> cluster.node(2).metadata().image().topics().topic("alone") == null);
+
+                cluster.undelete(trashed, "deleted");
+
+                assertThat(send(producer, "deleted", 1).get(1, TimeUnit.MINUTES).offset())
                         .isOne();
             } finally {
                 gate.countDown();

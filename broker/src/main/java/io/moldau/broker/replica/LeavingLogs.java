@@ -16,7 +16,6 @@ import io.moldau.metadata.image.TopicImage;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -130,7 +129,7 @@ public final class LeavingLogs {
     private boolean runAndWait(
             List<TopicPartition> names, PartitionLog log, Runnable action, Runnable afterLateAction) {
         var outcome = new CompletableFuture<Optional<RuntimeException>>();
-        removals.add(names, log.logDir(), LogRemovals.AT_ONCE, () -> {
+        removals.add(names, directoryOf(log), LogRemovals.AT_ONCE, () -> {
             if (outcome.isCancelled()) {
                 return;
             }
@@ -188,7 +187,7 @@ public final class LeavingLogs {
             }
         };
         if (!remove(List.of(partition), files, check)) {
-            removals.add(List.of(partition), log.logDir(), check, () -> removeFiles(partition, files));
+            removals.add(List.of(partition), directoryOf(log), check, () -> removeFiles(partition, files));
         }
         return true;
     }
@@ -227,10 +226,14 @@ public final class LeavingLogs {
         }
     }
 
-    /// The topic ids of the logs that are in the trash or on their way, by their names there.
+    /// The topic ids of the logs that are in the trash or on their way in or out, by their names there.
     Map<TopicPartition, Uuid> trashed() {
         var all = new TreeMap<TopicPartition, Uuid>();
-        trashing.keySet().forEach(name -> all.put(name, Objects.requireNonNull(TrashNames.topicId(name.topic()))));
+        for (TopicPartition name : removals.names()) {
+            if (TrashNames.topicId(name.topic()) instanceof Uuid topicId) {
+                all.put(name, topicId);
+            }
+        }
         all.putAll(logs.trash().topicIds());
         return all;
     }
@@ -274,7 +277,12 @@ public final class LeavingLogs {
         if (log == null && TrashNames.topicId(name.topic()) instanceof Uuid topicId) {
             log = logs.trash().get(topicId, name.partition());
         }
-        return log == null ? null : log.logDir();
+        return log == null ? null : directoryOf(log);
+    }
+
+    /// A removal cancels a move, and so waits for both its disks.
+    private @Nullable Path directoryOf(PartitionLog log) {
+        return logs.moves().of(log.topicPartition()) == null ? log.logDir() : null;
     }
 
     private static void removeFiles(TopicPartition partition, Consumer<TopicPartition> files) {

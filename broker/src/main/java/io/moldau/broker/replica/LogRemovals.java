@@ -29,8 +29,7 @@ final class LogRemovals {
     /// On a healthy disk the logs of a deleted topic are gone when its deletion is acknowledged.
     private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /// A hung fsync is detected only after a minute, and a removal can also wait for another directory, to cancel a
-    /// move.
+    /// A hung fsync is detected only after a minute.
     private static final long OVERDUE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     static final CompletableFuture<?> AT_ONCE = CompletableFuture.completedFuture(null);
@@ -73,6 +72,7 @@ final class LogRemovals {
 
     private final FaultHandler faults;
     private final Map<Path, Lane> byDirectory = new HashMap<>();
+    /// For logs that are in no single directory, so that one of two which hangs does not hold up the other.
     private final Lane withoutDirectory;
     private final List<Lane> lanes = new ArrayList<>();
 
@@ -92,7 +92,7 @@ final class LogRemovals {
     /// Earlier removals of these names become due, and precede it.
     ///
     /// @param names that no new log may take before it is done
-    /// @param directory of the log, null if there is none
+    /// @param directory of the log; null if there is none, or if it is moving to another
     /// @param due until it completes, only [#finish] or a later removal starts it
     void add(List<TopicPartition> names, @Nullable Path directory, CompletableFuture<?> due, Runnable action) {
         var removal = new Removal(names, laneOf(names.getFirst(), directory), action);
@@ -151,6 +151,16 @@ final class LogRemovals {
         lock.lock();
         try {
             return List.copyOf(pending.getOrDefault(name, List.of()));
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// The names that removals are waiting for or working on.
+    Set<TopicPartition> names() {
+        lock.lock();
+        try {
+            return Set.copyOf(pending.keySet());
         } finally {
             lock.unlock();
         }
