@@ -155,21 +155,21 @@ abstract class BrokerChangeCommand extends ClusterCommand {
             DrainStatusResponse before = drain.status();
             String aboutVote =
                     !losesVote(cluster, id) ? "" : "\nIt is also a voter, and leaves the quorum when it is empty.";
-            // Before any change, since it fails with --bootstrap-controller.
-            boolean runs = isRunning(cluster, id);
             if (dryRun) {
-                drain.warnOfKeptFiles(runs);
+                drain.warnOfKeptFiles(() -> isRunning(cluster, id));
                 return preview(drain, before, aboutVote);
             }
+            // Before any change, since it fails with --bootstrap-controller.
+            var _ = cluster.brokers();
             drain.requirePossible(before, "Correct that, and run the command again.");
             context().note(drain.preview(before) + aboutVote);
             drain.change(Action.DRAIN);
             drain.await();
-            runs = isRunning(cluster, id);
+            boolean runs = isRunning(cluster, id);
             if (runs) {
                 drain.awaitTieredLogs();
             }
-            drain.warnOfKeptFiles(runs);
+            drain.warnOfKeptFiles(() -> runs);
             if (losesVote(cluster, id)) {
                 context()
                         .note(new QuorumRemoveCommand(context())

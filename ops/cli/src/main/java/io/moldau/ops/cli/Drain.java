@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigResource;
 
@@ -122,13 +123,13 @@ record Drain(Cluster cluster, ToolContext context, int broker) {
     }
 
     /// Nothing reports a broker's hazards once it is removed.
-    void warnOfKeptFiles(boolean runs) {
-        if (!runs) {
-            context.note("Broker " + broker
-                    + " does not run, so its hazards were not checked. Keep its disks if it had any.");
-            return;
-        }
+    void warnOfKeptFiles(BooleanSupplier runs) {
         try {
+            if (!runs.getAsBoolean()) {
+                context.note("Broker " + broker
+                        + " does not run, so its hazards were not checked. Keep its disks if it had any.");
+                return;
+            }
             BrokerHazards.read(cluster, broker).stream()
                     .filter(it -> KEPT_FILES.contains(it.kind()))
                     .forEach(it -> context.note("Keep the disks of broker " + broker

@@ -8,6 +8,7 @@ import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
 import io.moldau.metadata.controller.NodeCall;
 import io.moldau.metadata.message.ChangeBrokerRequest;
+import io.moldau.ops.report.Picture;
 import io.moldau.ops.report.Picture.LogDir;
 import io.moldau.ops.report.QuorumReport.Address;
 import io.moldau.ops.report.QuorumReport.Quorum;
@@ -30,6 +31,7 @@ class BrokerRemoveTest {
         private int requestsUntilExit;
         private int requestsUntilFirstFetch = 3;
         private boolean removed;
+        private boolean listsBrokers = true;
 
         Removing(int requestsUntilExit) {
             this.requestsUntilExit = requestsUntilExit;
@@ -45,6 +47,14 @@ class BrokerRemoveTest {
             } catch (InvalidProtocolBufferException e) {
                 throw new AssertionError(e);
             }
+        }
+
+        @Override
+        public List<Picture.Broker> brokers() {
+            if (!listsBrokers) {
+                throw new ToolException("Controllers list no brokers.", "Give a broker.");
+            }
+            return super.brokers();
         }
 
         @Override
@@ -130,6 +140,17 @@ class BrokerRemoveTest {
         assertThat(typed.error())
                 .contains("Keep the disks of broker 3", "t-0.x-stray")
                 .doesNotContain("Open for long");
+    }
+
+    @Test
+    void onlyTheDryRunWorksThroughAController() {
+        var cluster = new Removing(14);
+        cluster.listsBrokers = false;
+
+        assertThat(new Typed(cluster).run("brokers remove 3 --dry-run")).isZero();
+        assertThat(new Typed(cluster).run("brokers remove 3")).isOne();
+
+        assertThat(cluster.removed).isFalse();
     }
 
     @Test
