@@ -10,6 +10,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthenticationException;
@@ -179,6 +180,8 @@ public record AdminCalls(
                         "The cluster rejected " + what + ": " + reason,
                         ErrorRemedy.of(Errors.forCode(org.apache.kafka.common.protocol.Errors.forException(cause)
                                 .code())));
+            // The client wraps what keeps it from finding the brokers for a listing.
+            case KafkaException _ when cause.getCause() instanceof ApiException inner -> explained(what, inner);
             default -> new ToolException(what + " failed: " + cause, "Check the node's log.");
         };
     }
