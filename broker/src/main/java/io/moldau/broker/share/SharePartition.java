@@ -385,14 +385,19 @@ public final class SharePartition implements PartitionWatcher {
             // That may read the disk, and a standby may have many records to catch up with.
             case StoredState.Loaded.Found found -> services.background().execute(() -> beginFromLog(found));
             case StoredState.Loaded.Later later -> loadLater(later.reason());
-            case StoredState.Loaded.Failed failed -> {
-                failures.readFailed(key.groupId(), partition.topicPartition(), failed.error(), failed.reason());
-                synchronized (this) {
-                    failure = new Answer(failed.error(), failed.reason());
-                }
-                partitionChanged(0);
-            }
+            // Consumers fetch again at once after this error, and each fetch would read the state again.
+            case StoredState.Loaded.Failed failed
+            when failed.error() == Errors.UNKNOWN_SERVER_ERROR -> retrySoon(() -> fail(failed));
+            case StoredState.Loaded.Failed failed -> fail(failed);
         }
+    }
+
+    private void fail(StoredState.Loaded.Failed failed) {
+        failures.readFailed(key.groupId(), partition.topicPartition(), failed.error(), failed.reason());
+        synchronized (this) {
+            failure = new Answer(failed.error(), failed.reason());
+        }
+        partitionChanged(0);
     }
 
     private void beginFromLog(StoredState.Loaded.Found found) {

@@ -19,6 +19,7 @@ final class ConsumerGroupMemory {
         private final Set<String> rejoining = new HashSet<>(0);
         private long foundingSinceMs = NEVER;
         private long stateCheckedMs = NEVER;
+        private int stateCheckedPartitions;
     }
 
     private final Map<String, OfGroup> groups = new HashMap<>();
@@ -91,10 +92,15 @@ final class ConsumerGroupMemory {
 
     /// Whether the share coordinators are to be asked now if they still have the group's state: at the first call,
     /// and then once in an interval.
-    boolean takeStateCheck(String groupId, long nowMs, long intervalMs) {
+    ///
+    /// @param partitions of the group's topics. A change is checked at once: a lost one may have been added again
+    boolean takeStateCheck(String groupId, int partitions, long nowMs, long intervalMs) {
         var it = of(groupId);
-        boolean due = it.stateCheckedMs == NEVER || Math.abs(nowMs - it.stateCheckedMs) >= intervalMs;
+        boolean due = it.stateCheckedMs == NEVER
+                || it.stateCheckedPartitions != partitions
+                || Math.abs(nowMs - it.stateCheckedMs) >= intervalMs;
         if (due) {
+            it.stateCheckedPartitions = partitions;
             it.stateCheckedMs = nowMs;
         }
         return due;

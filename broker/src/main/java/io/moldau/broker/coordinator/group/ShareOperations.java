@@ -5,6 +5,7 @@ import io.moldau.broker.coordinator.runtime.CoordinatorResult;
 import io.moldau.broker.coordinator.runtime.Reply;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
+import io.moldau.metadata.image.TopicImage;
 import io.moldau.wire.message.AlterShareGroupOffsetsRequestData;
 import io.moldau.wire.message.AlterShareGroupOffsetsResponseData;
 import io.moldau.wire.message.DeleteShareGroupOffsetsRequestData;
@@ -28,6 +29,7 @@ final class ShareOperations {
     private final ShareGroups members;
     private final ShareOffsets offsets;
     private final PlannedChanges changes;
+    private final GroupSurroundings surroundings;
 
     ShareOperations(
             GroupTable groups,
@@ -36,6 +38,7 @@ final class ShareOperations {
             ConsumerGroupMemory memory,
             PlannedChanges changes) {
         this.changes = changes;
+        this.surroundings = surroundings;
         this.groups = groups;
         this.memory = memory;
         this.members = new ShareGroups(groups, config, surroundings, memory);
@@ -62,10 +65,22 @@ final class ShareOperations {
             members.heartbeat(context, request, reply, founder, nowMs, out);
             if (groups.find(request.groupId()) instanceof ShareGroup group
                     && !group.partitions().initialized().isEmpty()
-                    && memory.takeStateCheck(request.groupId(), nowMs, STATE_CHECK_INTERVAL_MS)) {
+                    && memory.takeStateCheck(
+                            request.groupId(), existingPartitions(group), nowMs, STATE_CHECK_INTERVAL_MS)) {
                 out.then(new ShareStateQuestion<>(checker, initialized(group)));
             }
         });
+    }
+
+    private int existingPartitions(ShareGroup group) {
+        var topics = surroundings.image().get().topics();
+        int count = 0;
+        for (Uuid id : group.partitions().initialized().keySet()) {
+            count += topics.topic(id) instanceof TopicImage topic
+                    ? topic.partitions().size()
+                    : 0;
+        }
+        return count;
     }
 
     /// See [ShareOffsets#onFounded].

@@ -471,6 +471,17 @@ class ShareFetchTest {
     }
 
     @Test
+    void aMissingStateIsReportedAfterAPauseSoThatConsumersDoNotSpin() {
+        node.shareState.fail(Errors.INVALID_REQUEST);
+        long began = System.nanoTime();
+
+        var response = only(call(request("a", 0).setMaxWaitMs(60_000)));
+
+        assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.UNKNOWN_SERVER_ERROR);
+        assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(Duration.ofMillis(400));
+    }
+
+    @Test
     void aGroupBeginsWhereItsSettingsSay() {
         produce(4);
         node.shareSettings.offsetReset = new OffsetReset.Latest();

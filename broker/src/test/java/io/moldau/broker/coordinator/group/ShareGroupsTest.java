@@ -63,6 +63,17 @@ class ShareGroupsTest {
     }
 
     @Test
+    void theStateIsCheckedAtOnceWhenAPartitionIsAdded() {
+        it.base().topic("t", 2);
+        it.settle("a", "t");
+
+        it.base().topic("t", 3);
+        it.settle("a");
+
+        assertThat(it.checks()).hasSize(2);
+    }
+
+    @Test
     void onlyStateThatIsKnownToBeMissingIsReplaced() {
         var unused = new PartitionResult().setPartition(0).setStateEpoch(2).setStartOffset(-1);
         var unknown =
