@@ -2,8 +2,10 @@ package io.moldau.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.common.MoldauVersion;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.metadata.image.TierPointer;
+import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.testing.Await;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
@@ -20,6 +22,7 @@ import java.util.Random;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -33,7 +36,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// A recovery of the quorum takes an added partition back, and an operator adds it again.
 @RunsIn(Part.CI)
@@ -45,6 +48,7 @@ class LostPartitionTest {
     private final String address = "127.0.0.1:" + TestCluster.freePorts(1).getFirst();
     private final Path data;
     private final TestCluster cluster;
+    private MoldauVersion level = MoldauVersion.LATEST;
 
     LostPartitionTest(@TempDir Path data) throws IOException {
         this.data = data;
@@ -61,6 +65,8 @@ class LostPartitionTest {
         for (int id : List.of(CONTROLLER, 1, 2)) {
             cluster.set(id, "controller.quorum.voters", CONTROLLER + "@" + address)
                     .set(id, "min.insync.replicas", "1")
+                    .set(id, "log.initial.task.delay.ms", "0")
+                    .set(id, "log.retention.check.interval.ms", "100")
                     .set(id, "remote.log.storage.system.enable", "true")
                     .set(id, "moldau.store.url", "file:" + Files.createDirectories(data.resolve("store")))
                     .set(id, "remote.log.manager.task.interval.ms", "100");
@@ -85,9 +91,10 @@ class LostPartitionTest {
         cluster.close();
     }
 
-    @ParameterizedTest(name = "deleted records: {0}")
-    @ValueSource(ints = {0, 1, 2})
-    void itsOldLogDoesNotPassForAReplicaOfTheNewOne(int deleted) throws Exception {
+    @ParameterizedTest(name = "deleted records: {0}, {1}")
+    @CsvSource({"0, LEVEL_13", "1, LEVEL_13", "2, LEVEL_13", "1, LEVEL_14", "2, LEVEL_14"})
+    void itsOldLogDoesNotPassForAReplicaOfTheNewOne(int deleted, MoldauVersion recovered) throws Exception {
+        level = recovered;
         addAPartitionAfterACopy(Map.of());
         send("old 0", "old 1");
         try (Admin admin = admin()) {
@@ -95,13 +102,7 @@ class LostPartitionTest {
                     .all()
                     .get();
         }
-        stopAll();
-        AcceptedMetadataTest.copy(data.resolve("node-2"), data.resolve("before"));
-        recover();
-        // As if broker 2 had registered, and stopped before it got the metadata.
-        cluster.stop(2);
-        Files.move(data.resolve("node-2"), data.resolve("after"));
-        Files.move(data.resolve("before"), data.resolve("node-2"));
+        recoverWithout(2);
 
         addPartition();
         send("new 0", "new 1", "new 2");
@@ -110,7 +111,58 @@ class LostPartitionTest {
         cluster.stop(1);
 
         assertThat(values(3)).containsExactly("new 0", "new 1", "new 2");
-        assertThat(cluster.hazards(2).count(Hazard.COMMITTED_RECORDS_AT_RISK)).isEqualTo(deleted < 2 ? 1 : 0);
+        if (level == MoldauVersion.LEVEL_13) {
+            assertThat(cluster.hazards(2).count(Hazard.COMMITTED_RECORDS_AT_RISK))
+                    .isEqualTo(deleted < 2 ? 1 : 0);
+        } else if (deleted < 2) {
+            Await.until(
+                    "the old log is reported", WAIT, () -> cluster.hazards(2).count(Hazard.STRAY_LOGS) == 1);
+        }
+    }
+
+    @Test
+    void aConsumerWithAnEpochOfTheOldOneSkipsNothingInTheTier() throws Exception {
+        addAPartitionAfterACopy(Map.of("remote.storage.enable", "true", "local.retention.ms", "1"));
+        stopAll();
+        recover();
+        addPartition();
+        send("new 0", "new 1", "new 2");
+        Await.until(
+                "the first partition has a leader",
+                WAIT,
+                () -> cluster.node(1)
+                                        .metadata()
+                                        .image()
+                                        .topics()
+                                        .partition(new io.moldau.common.TopicPartition(LOST.topic(), 0))
+                                instanceof PartitionRegistration it
+                        && it.hasLeader());
+        cluster.finishRecovery();
+        Await.until("the local records are deleted", WAIT, () -> localStart() == 3);
+
+        assertThat(values(new OffsetAndMetadata(2, Optional.of(0), ""), 1)).startsWith("new 0");
+    }
+
+    private long localStart() {
+        try (Admin admin = admin()) {
+            return admin.listOffsets(Map.of(LOST, OffsetSpec.earliestLocal()))
+                    .partitionResult(LOST)
+                    .toCompletionStage()
+                    .toCompletableFuture()
+                    .join()
+                    .offset();
+        }
+    }
+
+    /// As if the broker had registered, and stopped before it got the metadata.
+    private void recoverWithout(int broker) throws Exception {
+        Path folder = data.resolve("node-" + broker);
+        stopAll();
+        AcceptedMetadataTest.copy(folder, data.resolve("before"));
+        recover();
+        cluster.stop(broker);
+        Files.move(folder, data.resolve("after"));
+        Files.move(data.resolve("before"), folder);
     }
 
     @Test
@@ -175,7 +227,7 @@ class LostPartitionTest {
     private void recover() throws Exception {
         Files.move(data.resolve("node-9"), data.resolve("lost"));
         Files.move(data.resolve("older"), data.resolve("node-9"));
-        cluster.recoverQuorum(CONTROLLER, address, new Random(1));
+        cluster.recoverQuorum(CONTROLLER, address, new Random(1), level);
         cluster.start();
     }
 

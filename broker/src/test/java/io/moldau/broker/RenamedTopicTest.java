@@ -2,6 +2,7 @@ package io.moldau.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.common.MoldauVersion;
 import io.moldau.common.Uuid;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.testing.Await;
@@ -16,15 +17,20 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// A topic is undeleted under another name.
 class RenamedTopicTest {
 
     @ParameterizedTest
-    @ValueSource(strings = {"CreateTime", "LogAppendTime"})
-    void newRecordsOfAProducerThatKeptRunningAreNoDuplicates(String timestampType, @TempDir Path data)
-            throws Exception {
+    @CsvSource({
+        // With the same timestamps, nothing in the batches shows that they are new.
+        "CreateTime, LEVEL_14, 1",
+        "CreateTime, LEVEL_13, 3",
+        "LogAppendTime, LEVEL_13, 3"
+    })
+    void newRecordsOfAProducerThatKeptRunningAreNoDuplicates(
+            String timestampType, MoldauVersion level, long timestamp, @TempDir Path data) throws Exception {
         try (var cluster = TestCluster.combined(data, 1).start();
                 var admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
                 var producer = new KafkaProducer<>(
@@ -32,6 +38,9 @@ class RenamedTopicTest {
                                 "bootstrap.servers", cluster.bootstrapServers(), "metadata.max.age.ms", 100),
                         new StringSerializer(),
                         new StringSerializer())) {
+            if (level != MoldauVersion.LATEST) {
+                cluster.lowerLevel(level);
+            }
             var topic = new NewTopic("old", 1, (short) 1).configs(Map.of("message.timestamp.type", timestampType));
             admin.createTopics(List.of(topic)).all().get();
             producer.send(record("old", 1)).get();
@@ -50,8 +59,9 @@ class RenamedTopicTest {
                     "the new name",
                     () -> cluster.node(1).metadata().image().topics().topic("new") != null);
 
-            assertThat(producer.send(record("new", 3)).get().offset()).isEqualTo(2);
-            assertThat(producer.send(record("new", 4)).get().offset()).isEqualTo(3);
+            assertThat(producer.send(record("new", timestamp)).get().offset()).isEqualTo(2);
+            assertThat(producer.send(record("new", timestamp + 1)).get().offset())
+                    .isEqualTo(3);
         }
     }
 

@@ -1,18 +1,25 @@
 package io.moldau.broker;
 
+import com.google.protobuf.ByteString;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.common.Endpoint;
 import io.moldau.common.FaultHandler;
+import io.moldau.common.MoldauVersion;
 import io.moldau.common.Uuid;
 import io.moldau.common.hazard.Hazards;
 import io.moldau.common.memory.MemoryBudget;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.metadata.controller.OperatorCalls;
+import io.moldau.metadata.controller.op.AlterRecovery;
 import io.moldau.metadata.controller.op.TrashCalls;
+import io.moldau.metadata.image.MetadataDelta;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.message.AlterRecoveryRequest;
 import io.moldau.metadata.message.OperateRequest;
 import io.moldau.metadata.message.UndeleteTopicRequest;
 import io.moldau.metadata.quorum.ratis.RecoveredDirectory;
 import io.moldau.metadata.quorum.ratis.SurvivingLog;
+import io.moldau.metadata.record.FeatureLevelRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.recovery.RecoveredMetadata;
 import io.moldau.metadata.recovery.RecoverySources;
@@ -151,14 +158,25 @@ final class TestCluster implements AutoCloseable {
 
     /// As `moldau quorum recover --without-copies` on a stopped controller, which all nodes then find at `address`.
     void recoverQuorum(int controller, String address, Random random) throws IOException {
+        recoverQuorum(controller, address, random, MoldauVersion.LATEST);
+    }
+
+    /// @param level of the recovered metadata. Nothing else gives a cluster of this release a lower one
+    void recoverQuorum(int controller, String address, Random random, MoldauVersion level) throws IOException {
         Path folder = directory.resolve("node-" + controller);
         var sources = RecoverySources.of(
                 List.of(SurvivingLog.read(folder.resolve("__cluster_metadata")).orElseThrow()));
         var identity = new Properties();
         identity.load(new StringReader(Files.readString(folder.resolve("meta.properties"))));
+        MetadataImage recovered = RecoveredMetadata.of(sources, List.of(), System.currentTimeMillis(), random);
+        var delta = new MetadataDelta(recovered);
+        delta.replay(MetadataRecords.of(FeatureLevelRecord.newBuilder()
+                .setName(MoldauVersion.FEATURE)
+                .setLevel(level.level())
+                .build()));
         new RecoveredDirectory(folder)
                 .install(
-                        RecoveredMetadata.of(sources, List.of(), System.currentTimeMillis(), random),
+                        delta.apply(recovered.provenance()),
                         controller,
                         Uuid.fromString(identity.getProperty("directory.id")),
                         random);
@@ -167,14 +185,30 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
+    /// Restarts a [#combined] cluster of one node at an earlier level.
+    void lowerLevel(MoldauVersion level) throws IOException, InterruptedException {
+        String address = address(node(1), "CONTROLLER");
+        stop(1);
+        recoverQuorum(1, address, new Random(1), level);
+        start();
+    }
+
     void undelete(Uuid topicId, String name) throws Exception {
         var undelete = UndeleteTopicRequest.newBuilder()
                 .setTopicId(MetadataRecords.id(topicId))
                 .setName(name);
-        var request = OperateRequest.newBuilder()
-                .setCall(TrashCalls.UNDELETE.key())
-                .setBody(undelete.build().toByteString())
-                .setPrincipal("User:test");
+        operate(TrashCalls.UNDELETE.key(), undelete.build().toByteString());
+    }
+
+    /// As `moldau quorum recover --finish`. It has no effect while partitions wait for their replicas.
+    void finishRecovery() throws Exception {
+        operate(
+                AlterRecovery.CALL.key(),
+                AlterRecoveryRequest.newBuilder().setFinish(true).build().toByteString());
+    }
+
+    private void operate(int call, ByteString body) throws Exception {
+        var request = OperateRequest.newBuilder().setCall(call).setBody(body).setPrincipal("User:test");
         node(1).view().controller().call(OperatorCalls.OPERATE, request.build()).get();
     }
 

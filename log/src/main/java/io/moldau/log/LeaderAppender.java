@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Appends what a client, or a coordinator of this node, hands to the leader: decides whether the batches may come into
@@ -41,6 +42,8 @@ final class LeaderAppender {
     private final BatchWriter writer;
     private final BatchValidator validator = new BatchValidator();
     private final RecordBatches batches = new RecordBatches();
+    private @Nullable LongSupplier findRename;
+    private long renamedAt;
 
     LeaderAppender(
             LogHome home,
@@ -69,6 +72,24 @@ final class LeaderAppender {
         } finally {
             content.unlock();
         }
+    }
+
+    /// @param offset called at the next append of a producer, because it loads the log
+    void renamedAt(LongSupplier offset) {
+        content.lock();
+        try {
+            findRename = offset;
+        } finally {
+            content.unlock();
+        }
+    }
+
+    private long renamedAt() {
+        if (findRename != null) {
+            renamedAt = findRename.getAsLong();
+            findRename = null;
+        }
+        return renamedAt;
     }
 
     private TopicPartition partition() {
@@ -129,7 +150,9 @@ final class LeaderAppender {
             throws IOException {
         var marker = BatchWriter.markerOf(batch);
         if (batch.hasProducerId()) {
-            var check = producers.states().check(batch, context.origin().isClient(), marker, context.transaction());
+            var check = producers
+                    .states()
+                    .check(batch, context.origin().isClient(), marker, context.transaction(), renamedAt());
             if (check instanceof SequenceCheck.Duplicate(long first, long last, long timestamp)) {
                 long appendTime = settings.rules().logAppendTime() ? timestamp : -1;
                 return new AppendOutcome.Duplicate(

@@ -484,6 +484,12 @@ public final class PartitionLog implements ScrubbedLog {
         content.beginEpoch(leaderEpoch);
     }
 
+    /// For a leader that has begun its epoch: the topic has had its current name since `renamedEpoch`.
+    /// Producers may start their sequences at 0 again there.
+    public void restartSequencesAt(int renamedEpoch) {
+        leaderAppender().renamedAt(() -> endOffsetForEpoch(renamedEpoch - 1).offset());
+    }
+
     /// Writes an epoch without records to the epoch file, for a replica whose records are committed in it. Nothing
     /// else shows that this log replaced those of the leaders in between. Does nothing if there can have been none,
     /// and does not wait for an fsync.

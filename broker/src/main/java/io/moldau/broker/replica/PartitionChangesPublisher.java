@@ -75,13 +75,14 @@ public final class PartitionChangesPublisher implements MetadataPublisher {
             // Nothing deletes a single partition, so only older metadata lacks one.
             return now.topics().topic(gone.topicId()) == null;
         }
+        PartitionRegistration previous = before.topics().partition(gone.topicId(), gone.partition());
+        if (previous != null && remaining.history().isEpochOfLostPartition(previous.leaderEpoch())) {
+            return false;
+        }
         Partition replica =
                 registry.get(gone.topicPartition()) instanceof HostedPartition.Online(Partition it) ? it : null;
         return RemovedReplicas.areRedundant(now, remaining)
-                && (RemovedReplicas.wasInSync(
-                                registry.localId(),
-                                before.topics().partition(gone.topicId(), gone.partition()),
-                                remaining)
+                && (RemovedReplicas.wasInSync(registry.localId(), previous, remaining)
                         || (replica != null && RemovedReplicas.descendFrom(replica, remaining)));
     }
 

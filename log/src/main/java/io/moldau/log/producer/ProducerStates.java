@@ -40,6 +40,17 @@ public final class ProducerStates {
     /// @param marker the content of a control batch, null for data
     public SequenceCheck check(
             RecordBatch batch, boolean fromClient, @Nullable EndTransactionMarker marker, TransactionTerms terms) {
+        return check(batch, fromClient, marker, terms, 0);
+    }
+
+    /// @param renamedAt the first offset that was written under the topic's current name. Clients count sequences
+    ///     by name, so they can start at 0 again there, and do not retry what is before it
+    public SequenceCheck check(
+            RecordBatch batch,
+            boolean fromClient,
+            @Nullable EndTransactionMarker marker,
+            TransactionTerms terms,
+            long renamedAt) {
         var entry = producers.get(batch.producerId());
         short epoch = batch.producerEpoch();
         if (marker != null) {
@@ -47,7 +58,7 @@ public final class ProducerStates {
         }
         if (entry != null && fromClient && entry.producerEpoch == epoch) {
             int seen = entry.find(batch.baseSequence(), batch.lastSequence());
-            if (seen >= 0) {
+            if (seen >= 0 && entry.lastOffset(seen) >= renamedAt) {
                 long last = entry.lastOffset(seen);
                 return new SequenceCheck.Duplicate(last - entry.offsetDelta(seen), last, entry.timestamp(seen));
             }
@@ -62,7 +73,7 @@ public final class ProducerStates {
             }
         }
         if (fromClient) {
-            var refused = checkSequence(entry, batch);
+            var refused = checkSequence(entry, batch, renamedAt);
             if (refused != null) {
                 // A replaced leader can get the first batch of a later epoch without the marker before it.
                 var asked = verifications.of(batch.producerId());
@@ -154,7 +165,8 @@ public final class ProducerStates {
         return entry == null ? RecordBatch.NO_PRODUCER_EPOCH : entry.producerEpoch;
     }
 
-    private SequenceCheck.@Nullable Refused checkSequence(@Nullable ProducerEntry entry, RecordBatch batch) {
+    private SequenceCheck.@Nullable Refused checkSequence(
+            @Nullable ProducerEntry entry, RecordBatch batch, long renamedAt) {
         int first = batch.baseSequence();
         var asked = verifications.of(batch.producerId());
         if (asked != null) {
@@ -175,7 +187,8 @@ public final class ProducerStates {
                     : outOfOrder(batch, "a new epoch begins with sequence 0");
         }
         int last = entry.lastSequence();
-        boolean inOrder = first == last + 1L || (first == 0 && last == Integer.MAX_VALUE);
+        boolean inOrder = first == last + 1L
+                || (first == 0 && (last == Integer.MAX_VALUE || entry.lastOffset(entry.batchCount() - 1) < renamedAt));
         return inOrder ? null : outOfOrder(batch, "the last sequence in the log is " + last);
     }
 

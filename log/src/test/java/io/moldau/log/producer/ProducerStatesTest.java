@@ -19,6 +19,7 @@ class ProducerStatesTest {
 
     private final ProducerStates states = new ProducerStates();
     private long nextOffset;
+    private long renamedAt;
 
     private static RecordBatch batch(int epoch, int sequence, int count, boolean transactional, long offset) {
         var builder = new BatchBuilder()
@@ -37,7 +38,7 @@ class ProducerStatesTest {
 
     private SequenceCheck send(int epoch, int sequence, int count, boolean transactional) {
         var batch = batch(epoch, sequence, count, transactional, nextOffset);
-        var check = states.check(batch, true, null);
+        var check = states.check(batch, true, null, TransactionTerms.NONE, renamedAt);
         if (check instanceof SequenceCheck.InOrder) {
             states.append(batch, null);
             nextOffset += count;
@@ -55,6 +56,29 @@ class ProducerStatesTest {
     private static Errors error(SequenceCheck check) {
         assertThat(check).isInstanceOf(SequenceCheck.Refused.class);
         return ((SequenceCheck.Refused) check).error();
+    }
+
+    @Test
+    void sequencesStartAgainUnderANewName() {
+        send(0, 0, 1);
+        send(0, 1, 1);
+        send(0, 2, 1);
+        renamedAt = nextOffset;
+
+        assertThat(error(send(0, 1, 1))).as("before its predecessor").isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+        assertThat(send(0, 0, 1)).isEqualTo(SequenceCheck.IN_ORDER);
+        assertThat(error(send(0, 3, 1))).as("follows the old ones").isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+        assertThat(send(0, 1, 1)).isEqualTo(SequenceCheck.IN_ORDER);
+        assertThat(send(0, 0, 1)).isEqualTo(new SequenceCheck.Duplicate(3, 3, 1000));
+        assertThat(error(send(0, 0, 2))).as("a second start").isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+    }
+
+    @Test
+    void sequencesContinueWhenTheOldNameReturns() {
+        send(0, 0, 2);
+        renamedAt = nextOffset;
+
+        assertThat(send(0, 2, 1)).isEqualTo(SequenceCheck.IN_ORDER);
     }
 
     @Test

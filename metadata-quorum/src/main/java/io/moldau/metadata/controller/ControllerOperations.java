@@ -329,7 +329,11 @@ public final class ControllerOperations {
         return (image, context, request) -> ManualPlacements.mark(
                 image,
                 request,
-                create.plan(image, request, p.quota(image, context, CreatePartitions.STRICT_QUOTA_VERSION)),
+                create.plan(
+                        image,
+                        request,
+                        p.quota(image, context, CreatePartitions.STRICT_QUOTA_VERSION),
+                        p.time().milliseconds()),
                 p.time().milliseconds());
     }
 

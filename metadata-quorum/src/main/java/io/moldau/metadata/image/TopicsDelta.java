@@ -32,6 +32,7 @@ public final class TopicsDelta {
     /// Topics of the base image that are gone.
     private final Map<Uuid, TopicImage> deleted = new LinkedHashMap<>();
     /// Partitions of the base image that are gone although their topic stays, as after a recovery of the quorum.
+    /// One that has been added again since is also among the changed ones.
     private final Map<TopicIdPartition, PartitionRegistration> lost = new LinkedHashMap<>();
 
     TopicsDelta(TopicsImage base) {
@@ -61,7 +62,8 @@ public final class TopicsDelta {
             });
             if (old != null) {
                 old.partitions().forEach((id, registration) -> {
-                    if (topic.partition(id) == null) {
+                    if (!(topic.partition(id) instanceof PartitionRegistration now)
+                            || now.history().isEpochOfLostPartition(registration.leaderEpoch())) {
                         delta.lost.put(idPartition(old, id), registration);
                     }
                 });
@@ -118,7 +120,7 @@ public final class TopicsDelta {
         return topic;
     }
 
-    void undelete(TopicImage trashed, String name) {
+    void undelete(TopicImage trashed, String name, boolean renamed) {
         close();
         image = image.withTopic(name, trashed.id());
         changed.put(trashed.id(), new TreeSet<>());
@@ -130,7 +132,8 @@ public final class TopicsDelta {
         }
         trashed.partitions().forEach((id, partition) -> {
             var newEpoch = PartitionChangeRecord.newBuilder().setLeader(partition.leader());
-            put(existing(trashed.id()), id, partition.merge(newEpoch.build()));
+            PartitionRegistration next = partition.merge(newEpoch.build());
+            put(existing(trashed.id()), id, renamed ? next.renamed() : next);
         });
     }
 

@@ -4,6 +4,7 @@ import io.moldau.common.Invariant;
 import io.moldau.common.InvariantViolation;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
+import io.moldau.metadata.partition.PartitionHistory;
 import io.moldau.metadata.partition.PartitionRegistration;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,11 @@ public record TopicsImage(PSortedMap<String, TopicImage> byName, HashPMap<Uuid, 
     public @Nullable PartitionRegistration partition(TopicPartition partition) {
         @Nullable TopicImage topic = topic(partition.topic());
         return topic == null ? null : topic.partition(partition.partition());
+    }
+
+    /// [PartitionHistory#NONE] if there is no such partition.
+    public PartitionHistory history(TopicPartition partition) {
+        return partition(partition) instanceof PartitionRegistration it ? it.history() : PartitionHistory.NONE;
     }
 
     public @Nullable PartitionRegistration partition(Uuid topicId, int partition) {

@@ -24,6 +24,7 @@ import java.util.List;
 ///     none is known. A log that ends in an earlier epoch may have committed records that the replicas lack
 /// @param absent replicas that get no records, with the position that their logs cannot be beyond
 /// @param deleted records that a replica may still have, although they are deleted
+/// @param history where it was added again or renamed
 public record PartitionRegistration(
         List<Integer> replicas,
         List<Uuid> directories,
@@ -39,7 +40,44 @@ public record PartitionRegistration(
         Placed placed,
         int uncleanEpoch,
         List<AbsentReplica> absent,
-        DeletedPrefix deleted) {
+        DeletedPrefix deleted,
+        PartitionHistory history) {
+
+    /// Without a history.
+    public PartitionRegistration(
+            List<Integer> replicas,
+            List<Uuid> directories,
+            List<Integer> isr,
+            List<Integer> removingReplicas,
+            List<Integer> addingReplicas,
+            List<Integer> elr,
+            List<Integer> lastKnownElr,
+            int leader,
+            LeaderRecoveryState leaderRecoveryState,
+            int leaderEpoch,
+            int partitionEpoch,
+            Placed placed,
+            int uncleanEpoch,
+            List<AbsentReplica> absent,
+            DeletedPrefix deleted) {
+        this(
+                replicas,
+                directories,
+                isr,
+                removingReplicas,
+                addingReplicas,
+                elr,
+                lastKnownElr,
+                leader,
+                leaderRecoveryState,
+                leaderEpoch,
+                partitionEpoch,
+                placed,
+                uncleanEpoch,
+                absent,
+                deleted,
+                PartitionHistory.NONE);
+    }
 
     /// Without a deleted prefix.
     public PartitionRegistration(
@@ -187,7 +225,8 @@ public record PartitionRegistration(
                 record.hasPlaced() ? Placed.from(record.getPlaced()) : Placed.AT_CREATION,
                 record.getUncleanEpoch(),
                 AbsentReplica.from(record.getAbsentList()),
-                DeletedPrefix.from(record.getDeleted()));
+                DeletedPrefix.from(record.getDeleted()),
+                PartitionHistory.from(record.getHistory()));
     }
 
     /// The registration after a change.
@@ -216,7 +255,15 @@ public record PartitionRegistration(
                 change.hasPlaced() ? Placed.from(change.getPlaced()) : placed,
                 change.hasUncleanEpoch() ? change.getUncleanEpoch() : uncleanEpoch,
                 change.hasAbsent() ? AbsentReplica.from(change.getAbsent().getReplicasList()) : absent,
-                change.hasDeleted() ? DeletedPrefix.from(change.getDeleted()) : deleted);
+                change.hasDeleted() ? DeletedPrefix.from(change.getDeleted()) : deleted,
+                history);
+    }
+
+    /// With the current leader epoch as the first under a new name.
+    public PartitionRegistration renamed() {
+        return from(toRecord(Id.getDefaultInstance(), 0).toBuilder()
+                .setHistory(history.toRecord().toBuilder().setRenamedEpoch(leaderEpoch))
+                .build());
     }
 
     public PartitionRecord toRecord(Id topicId, int partitionId) {
@@ -238,6 +285,9 @@ public record PartitionRegistration(
                 .addAllAbsent(AbsentReplica.toRecords(absent).getReplicasList());
         if (!deleted.equals(DeletedPrefix.NONE)) {
             record.setDeleted(deleted.toRecord());
+        }
+        if (!history.equals(PartitionHistory.NONE)) {
+            record.setHistory(history.toRecord());
         }
         return (placed.equals(Placed.AT_CREATION) ? record : record.setPlaced(placed.toRecord())).build();
     }

@@ -5,6 +5,7 @@ import static io.moldau.common.MoldauVersion.LEVEL_10;
 import static io.moldau.common.MoldauVersion.LEVEL_11;
 import static io.moldau.common.MoldauVersion.LEVEL_12;
 import static io.moldau.common.MoldauVersion.LEVEL_13;
+import static io.moldau.common.MoldauVersion.LEVEL_14;
 import static io.moldau.common.MoldauVersion.LEVEL_2;
 import static io.moldau.common.MoldauVersion.LEVEL_3;
 import static io.moldau.common.MoldauVersion.LEVEL_4;
@@ -365,7 +366,11 @@ final class FormatTable {
             row(LEVEL_13, "SavedCut", "stale excluded_topics"),
             row(LEVEL_13, "BackupRecord.Result", "stale_partitions"),
             row(LEVEL_13, "AdvanceRestoreRequest", "warning"),
-            row(LEVEL_13, "RestoreRecord", "warning"));
+            row(LEVEL_13, "RestoreRecord", "warning"),
+            // Level 14: where a partition was added again or renamed
+            row(LEVEL_14, "PartitionHistoryRecord", "first_epoch added_ms renamed_epoch"),
+            row(LEVEL_14, "PartitionRecord", "history"),
+            row(LEVEL_14, "UndeleteTopicRecord", "renamed"));
 
     private FormatTable() {}
 

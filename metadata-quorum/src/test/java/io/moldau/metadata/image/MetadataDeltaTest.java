@@ -11,6 +11,7 @@ import io.moldau.metadata.controller.TestImages;
 import io.moldau.metadata.image.snapshot.CorruptSnapshotException;
 import io.moldau.metadata.image.snapshot.ImageReader;
 import io.moldau.metadata.image.snapshot.ImageWriter;
+import io.moldau.metadata.partition.PartitionHistory;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.PartitionChangeRecord;
@@ -22,6 +23,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -94,6 +96,22 @@ class MetadataDeltaTest {
         assertThatThrownBy(() -> ImageReader.read(new ByteArrayInputStream(bytes.toByteArray(), 0, cut)))
                 .as("cut at " + cut)
                 .isInstanceOf(CorruptSnapshotException.class);
+    }
+
+    @Test
+    void aPartitionThatWasLostAndAddedAgainBetweenTwoImagesIsRemovedAndNew() {
+        MetadataImage before = withTopic(0, 0, 1);
+        var again =
+                Objects.requireNonNull(before.topics().partition(TOPIC, 0))
+                        .toRecord(MetadataRecords.id(TOPIC), 0)
+                        .toBuilder()
+                        .setLeaderEpoch(9000)
+                        .setHistory(new PartitionHistory(9000, 1, 0).toRecord());
+        MetadataImage after = TestImages.apply(before, List.of(MetadataRecords.of(again.build())));
+
+        var changes = MetadataDelta.between(before, after).topicsDelta().localChanges(0);
+
+        assertThat(changes.deleted()).hasSize(1).isEqualTo(changes.leaders().keySet());
     }
 
     private static MetadataImage withTopic(int leader, Integer... replicas) {

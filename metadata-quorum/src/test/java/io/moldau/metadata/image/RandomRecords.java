@@ -241,7 +241,8 @@ public final class RandomRecords {
         return List.of(MetadataRecord.newBuilder()
                 .setUndeleteTopic(UndeleteTopicRecord.newBuilder()
                         .setTopicId(MetadataRecords.id(trashed.id()))
-                        .setName(name))
+                        .setName(name)
+                        .setRenamed(!name.equals(trashed.name())))
                 .build());
     }
 

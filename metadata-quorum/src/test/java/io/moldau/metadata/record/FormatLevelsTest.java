@@ -63,7 +63,8 @@ class FormatLevelsTest {
             Map.entry(MoldauVersion.LEVEL_10, 6L),
             Map.entry(MoldauVersion.LEVEL_11, 2L),
             Map.entry(MoldauVersion.LEVEL_12, 17L),
-            Map.entry(MoldauVersion.LEVEL_13, 46L));
+            Map.entry(MoldauVersion.LEVEL_13, 46L),
+            Map.entry(MoldauVersion.LEVEL_14, 8L));
 
     @Test
     void everyMessageFieldAndEnumValueHasALevel() throws IOException {

@@ -31,7 +31,8 @@ class ReleasedEncodingTest {
             Map.entry(10, "7c334ef5"),
             Map.entry(11, "cc50a355"),
             Map.entry(12, "aa112d1f"),
-            Map.entry(13, "7b137b17"));
+            Map.entry(13, "7b137b17"),
+            Map.entry(14, "9a2b8dca"));
 
     private final Map<String, String> encodings = new HashMap<>();
 

@@ -7,6 +7,7 @@ import io.moldau.common.Errors;
 import io.moldau.common.MoldauVersion;
 import io.moldau.common.Uuid;
 import io.moldau.metadata.controller.BrokerHeartbeats;
+import io.moldau.metadata.controller.ControllerResult;
 import io.moldau.metadata.controller.ControllerSettings;
 import io.moldau.metadata.controller.TestImages;
 import io.moldau.metadata.controller.op.AlterRecovery;
@@ -39,6 +40,7 @@ import io.moldau.metadata.record.TopicRecord;
 import io.moldau.metadata.recovery.RecoverySource.Kind;
 import io.moldau.wire.message.CreatePartitionsRequestData;
 import io.moldau.wire.message.CreatePartitionsRequestData.CreatePartitionsTopic;
+import io.moldau.wire.message.CreatePartitionsResponseData;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -140,6 +142,30 @@ class RecoveredMetadataTest {
 
         image = apply(image, image.history().recovery().finished().toRecord());
         assertThat(addPartition("orders")).as("after --finish").isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
+
+        image = apply(image, level(14));
+        assertThat(addPartition("orders")).as("with a stored first epoch").isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void aPartitionOfAnOfflineTopicStartsAtTheHighestEpochOfTheCluster() {
+        Id other = MetadataRecords.id(new Uuid(8, 8));
+        image = apply(
+                TestImages.withBrokers(3),
+                level(14),
+                topic("accepted", TOPIC),
+                MetadataRecords.of(soleReplica(TOPIC).getPartition().toBuilder()
+                        .setLeaderEpoch(65_536)
+                        .build()),
+                topic("orders", other),
+                MetadataRecords.of(soleReplica(other).getPartition().toBuilder()
+                        .setLeader(-1)
+                        .build()));
+
+        MetadataImage added = TestImages.apply(image, planPartition("orders").records());
+
+        assertThat(TestImages.partition(added, "orders", 1).history().firstEpoch())
+                .isEqualTo(65_536);
     }
 
     private static MetadataRecord topic(String name, Id id) {
@@ -156,11 +182,15 @@ class RecoveredMetadataTest {
     }
 
     private Errors addPartition(String topic) {
+        return Errors.forCode(
+                planPartition(topic).response().results().getFirst().errorCode());
+    }
+
+    private ControllerResult<CreatePartitionsResponseData> planPartition(String topic) {
         var request = new CreatePartitionsRequestData()
                 .setTopics(List.of(
                         new CreatePartitionsTopic().setName(topic).setCount(2).setAssignments(null)));
-        var result = new CreatePartitions(new StripedReplicaPlacer(), random).plan(image, request);
-        return Errors.forCode(result.response().results().getFirst().errorCode());
+        return new CreatePartitions(new StripedReplicaPlacer(), random).plan(image, request);
     }
 
     @Test

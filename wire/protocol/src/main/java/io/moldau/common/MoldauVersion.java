@@ -44,7 +44,10 @@ public enum MoldauVersion {
     LEVEL_12,
 
     /// Parked keys, stale partitions in cuts, missed deletions and unreachable brokers.
-    LEVEL_13;
+    LEVEL_13,
+
+    /// The metadata records where a partition was added again or renamed.
+    LEVEL_14;
 
     /// The name of the feature.
     public static final String FEATURE = "moldau.version";
@@ -53,7 +56,7 @@ public enum MoldauVersion {
     public static final MoldauVersion OLDEST = LEVEL_0;
 
     /// The highest level that this release can read and write.
-    public static final MoldauVersion LATEST = LEVEL_13;
+    public static final MoldauVersion LATEST = LEVEL_14;
 
     /// Empty if this release does not know the level.
     public static Optional<MoldauVersion> of(int level) {

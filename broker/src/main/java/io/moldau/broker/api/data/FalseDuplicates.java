@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A client counts sequences by topic name, and the log by topic. After an undelete under another name, a producer
 /// that kept running starts at 0 again, and its new batches look like retries of its first ones.
+///
+/// This is an estimate for undeletes below level 14. From that level on, the log knows where the name changed.
 final class FalseDuplicates {
     static final String MESSAGE = "This producer has used these sequences before the topic was undeleted under another"
             + " name. It needs a new epoch; restart it if it does not get one by itself.";
@@ -26,8 +28,9 @@ final class FalseDuplicates {
 
     static boolean isOfFormerName(AppendOutcome.Duplicate duplicate, Partition partition, MetadataImage image) {
         return isOfFormerName(
-                duplicate,
-                partition.topicPartition().topic(),
-                image.trash().formerNames().byId().get(partition.topicId()));
+                        duplicate,
+                        partition.topicPartition().topic(),
+                        image.trash().formerNames().byId().get(partition.topicId()))
+                && image.topics().history(partition.topicPartition()).renamedEpoch() == 0;
     }
 }

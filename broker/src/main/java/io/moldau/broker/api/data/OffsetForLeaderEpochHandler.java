@@ -54,7 +54,7 @@ public final class OffsetForLeaderEpochHandler implements RequestHandler<OffsetF
                     if (refused != Errors.NONE) {
                         throw new ApiException(refused);
                     }
-                    OffsetAndEpoch end = partition.log().endOffsetForEpoch(it.leaderEpoch());
+                    OffsetAndEpoch end = endOf(it.leaderEpoch(), partition);
                     answer.setLeaderEpoch(end.leaderEpoch()).setEndOffset(end.offset());
                 } catch (ApiException e) {
                     answer.setErrorCode(e.error().code());
@@ -62,5 +62,13 @@ public final class OffsetForLeaderEpochHandler implements RequestHandler<OffsetF
             }
         }
         context.respond(response);
+    }
+
+    /// The local epochs of a tiered partition begin above its start, so they cannot show that an epoch has no
+    /// records.
+    private OffsetAndEpoch endOf(int epoch, Partition partition) {
+        return partitions.image().topics().history(partition.topicPartition()).isEpochOfLostPartition(epoch)
+                ? new OffsetAndEpoch(partition.logStartOffset(), epoch)
+                : partition.log().endOffsetForEpoch(epoch);
     }
 }

@@ -360,6 +360,13 @@ final class CommittedOffsets {
         if (offset == null || deletedTopics.contains(offset.topicId()) || lost.contains(offset)) {
             return row;
         }
+        if (image.get()
+                .topics()
+                .history(partition)
+                .isOffsetOfLostPartition(offset.leaderEpoch(), offset.commitTimestampMs())) {
+            // Without an offset, the default of auto.offset.reset would skip the new records too.
+            return row.setCommittedOffset(0);
+        }
         return row.setCommittedOffset(offset.offset())
                 .setCommittedLeaderEpoch(offset.leaderEpoch())
                 .setMetadata(offset.metadata());

@@ -2,8 +2,10 @@ package io.moldau.broker.coordinator.share;
 
 import io.moldau.broker.coordinator.runtime.RecoverySkips;
 import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.partition.PartitionRegistration;
 import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -36,6 +38,33 @@ final class LostStates {
                 found.add(entry.getValue());
             }
         }
+    }
+
+    /// What stands in for a state that was stored before its partition was added again: nothing is consumed yet,
+    /// and the leaders of the lost partition are fenced. Any other state is returned as it is.
+    ShareState ofCurrentPartition(SharePartitionKey key, ShareState state) {
+        int epoch = firstEpoch(key);
+        if (epoch == 0 || state.highestLeaderEpoch() >= epoch) {
+            return state;
+        }
+        return new ShareState(
+                state.snapshotEpoch(),
+                state.stateEpoch(),
+                epoch,
+                epoch,
+                0,
+                0,
+                List.of(),
+                state.createdMs(),
+                state.writtenMs(),
+                0);
+    }
+
+    /// The leader epoch with which a new state begins, so that it is not taken for a lost partition's.
+    int firstEpoch(SharePartitionKey key) {
+        return image.get().liveOrTrashed(key.topicId(), key.partition()) instanceof PartitionRegistration partition
+                ? partition.history().firstEpoch()
+                : 0;
     }
 
     boolean contains(ShareState state) {

@@ -116,7 +116,9 @@ final class ShareStateShard implements CoordinatorShard {
     /// What is remembered, committed or not. A lost partition's state is not used while it awaits its tombstone.
     @Nullable
     ShareState state(SharePartitionKey key) {
-        return states.get(key) instanceof ShareState state && !lostStates.contains(state) ? state : null;
+        return states.get(key) instanceof ShareState state && !lostStates.contains(state)
+                ? lostStates.ofCurrentPartition(key, state)
+                : null;
     }
 
     /// The states of work queues.
@@ -136,7 +138,7 @@ final class ShareStateShard implements CoordinatorShard {
         var offsets = new HashMap<SharePartitionKey, ShareCoordinator.Start>();
         for (var entry : states.committedEntries()) {
             if (wanted.test(entry.getKey()) && !lostStates.contains(entry.getValue())) {
-                ShareState state = entry.getValue();
+                ShareState state = lostStates.ofCurrentPartition(entry.getKey(), entry.getValue());
                 offsets.put(entry.getKey(), new ShareCoordinator.Start(state.startOffset(), state.queue()));
             }
         }
@@ -186,11 +188,12 @@ final class ShareStateShard implements CoordinatorShard {
         if (refusal.isFailure()) {
             return answer(api, key, reply, api.result(key.partition(), refusal), null);
         }
+        int firstEpoch = lostStates.firstEpoch(key);
         var fresh = new ShareState(
                 state == null ? 0 : state.snapshotEpoch() + 1,
                 question.stateEpoch(),
-                0,
-                0,
+                firstEpoch,
+                firstEpoch,
                 question.startOffset(),
                 question.startOffset() == ShareState.NO_OFFSET ? ShareState.NO_COUNT : 0,
                 List.of(),
@@ -277,7 +280,7 @@ final class ShareStateShard implements CoordinatorShard {
                                 .setDeliveryCount(batch.deliveries()))
                         .toList());
         QueueTag.put(state.queue(), told::addUnknownTaggedField);
-        var record = state.highestLeaderEpoch() == question.leaderEpoch()
+        var record = state.highestLeaderEpoch() == question.leaderEpoch() && isStored(key, state)
                 ? null
                 : record(
                         key,
@@ -331,7 +334,7 @@ final class ShareStateShard implements CoordinatorShard {
     /// An update, or a snapshot when there were updates enough.
     private CoordinatorRecord record(SharePartitionKey key, ShareState state, Progress said, long nowMs) {
         var progress = state.of(said);
-        if (state.updates() < config.updatesPerSnapshot()) {
+        if (state.updates() < config.updatesPerSnapshot() && isStored(key, state)) {
             return ShareRecords.update(
                     key,
                     state.snapshotEpoch(),
@@ -343,6 +346,11 @@ final class ShareStateShard implements CoordinatorShard {
                             progress.queue()));
         }
         return snapshot(key, state, said, nowMs);
+    }
+
+    /// False for what stands in for a lost partition's state. An update would apply to that one.
+    private boolean isStored(SharePartitionKey key, ShareState state) {
+        return state.equals(states.get(key));
     }
 
     private static CoordinatorRecord snapshot(SharePartitionKey key, ShareState state, Progress said, long nowMs) {

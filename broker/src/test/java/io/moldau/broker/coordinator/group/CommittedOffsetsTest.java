@@ -6,6 +6,7 @@ import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
 import io.moldau.metadata.partition.EpochGenerations;
+import io.moldau.metadata.partition.PartitionHistory;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.RecoveryRecord;
@@ -304,6 +305,33 @@ class CommittedOffsetsTest {
         it.run(it.shard().removeOrphanedOffsets(_ -> id));
 
         assertThat(it.committed("t", 0)).isEqualTo(7);
+        assertThat(it.committed("t", 1)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "-1, 1, 0",
+        "0, 1, 0",
+        // Committed after the addition by clients that send no epoch or a constant one.
+        "-1, 0, 7",
+        "0, 0, 7",
+        // The controller's clock is ahead.
+        "9000, 1, 7"
+    })
+    void anOffsetFromBeforeItsPartitionWasAddedAgainIsZero(int committedEpoch, long addedAfterMs, long expected) {
+        Uuid id = it.topic("t", 2);
+        var request = it.commitRequest("", -1, "t", 1, 7L);
+        request.topics().getFirst().setTopicId(id).partitions().getFirst().setCommittedLeaderEpoch(committedEpoch);
+        it.commit(request);
+
+        it.change(List.of(MetadataRecords.of(
+                Objects.requireNonNull(it.image().topics().partition(id, 1))
+                        .toRecord(MetadataRecords.id(id), 1)
+                        .toBuilder()
+                        .setLeaderEpoch(9000)
+                        .setHistory(new PartitionHistory(9000, it.nowMs() + addedAfterMs, 0).toRecord())
+                        .build())));
+
         assertThat(it.committed("t", 1)).isEqualTo(expected);
     }
 

@@ -14,6 +14,7 @@ import io.moldau.common.FaultHandler;
 import io.moldau.common.acl.AclOperation;
 import io.moldau.common.time.HashedWheelTimer;
 import io.moldau.metadata.partition.EpochGenerations;
+import io.moldau.metadata.partition.PartitionHistory;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.PartitionRecord;
@@ -174,6 +175,50 @@ class ShareCoordinatorTest {
 
         assertThat(ask(two, ShareStateApi.SUMMARY, requests.summary()).startOffset())
                 .isEqualTo(-1);
+    }
+
+    @Test
+    void aStateOfALostPartitionStartsAtZeroInTheOneThatWasAddedAgain() {
+        elect(one, 4);
+        ask(one, ShareStateApi.INITIALIZE, requests.initialize(3, 10));
+        ask(one, ShareStateApi.WRITE, requests.write(3, 0, 10, 1, ShareRequests.batch(20, 20, 2, 1)));
+        addAgainAt(9_000);
+
+        assertThat(ask(one, ShareStateApi.SUMMARY, requests.summary()).startOffset())
+                .isZero();
+        assertThat(error(one, ShareStateApi.WRITE, requests.write(3, 0, 30, 0))).isEqualTo(Errors.FENCED_LEADER_EPOCH);
+        assertThat(ask(one, ShareStateApi.READ, requests.read(9_000)).startOffset())
+                .isZero();
+        ask(one, ShareStateApi.WRITE, requests.write(3, 9_000, 2, 0));
+
+        one.resigned(0);
+        log.electedAt(5);
+        elect(two, 5);
+        var stored = ask(two, ShareStateApi.READ, requests.read(9_000));
+        assertThat(stored.startOffset()).isEqualTo(2);
+        assertThat(stored.stateBatches()).isEmpty();
+    }
+
+    @Test
+    void aStartThatIsSetAfterTheAdditionIsKept() {
+        elect(one, 4);
+        addAgainAt(9_000);
+
+        ask(one, ShareStateApi.INITIALIZE, requests.initialize(3, 10));
+
+        assertThat(ask(one, ShareStateApi.READ, requests.read(9_000)).startOffset())
+                .isEqualTo(10);
+    }
+
+    private void addAgainAt(int leaderEpoch) {
+        metadata.add(List.of(MetadataRecords.of(PartitionRecord.newBuilder()
+                        .setTopicId(MetadataRecords.id(TestMetadata.id("t")))
+                        .setPartitionId(1)
+                        .addReplicas(1)
+                        .setLeaderEpoch(leaderEpoch)
+                        .setHistory(new PartitionHistory(leaderEpoch, 0, 0).toRecord())
+                        .build())))
+                .publish();
     }
 
     private void elect(ShareCoordinator coordinator, int leaderEpoch) {

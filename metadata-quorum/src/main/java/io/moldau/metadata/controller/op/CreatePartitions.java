@@ -2,11 +2,13 @@ package io.moldau.metadata.controller.op;
 
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.MoldauVersion;
 import io.moldau.metadata.controller.ControllerResult;
 import io.moldau.metadata.controller.ControllerSettings;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.EpochGenerations;
+import io.moldau.metadata.partition.PartitionHistory;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.partition.PartitionRules;
 import io.moldau.metadata.partition.ReplicaPlacer;
@@ -24,6 +26,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Adds partitions to topics; each succeeds or fails by itself.
@@ -50,11 +53,11 @@ public final class CreatePartitions {
 
     public ControllerResult<CreatePartitionsResponseData> plan(
             MetadataImage image, CreatePartitionsRequestData request) {
-        return plan(image, request, MutationQuota.UNLIMITED);
+        return plan(image, request, MutationQuota.UNLIMITED, 0);
     }
 
     public ControllerResult<CreatePartitionsResponseData> plan(
-            MetadataImage image, CreatePartitionsRequestData request, MutationQuota quota) {
+            MetadataImage image, CreatePartitionsRequestData request, MutationQuota quota, long nowMs) {
         Set<String> duplicates = Duplicates.of(request.topics(), CreatePartitionsTopic::name);
         var answered = new HashSet<String>();
         var results = new ArrayList<CreatePartitionsTopicResult>();
@@ -70,7 +73,7 @@ public final class CreatePartitions {
             }
             try {
                 var own = new ArrayList<MetadataRecord>();
-                create(image, topic, own, quota);
+                create(image, topic, own, quota, nowMs);
                 if (records.size() + own.size() > CreateTopics.MAX_PARTITIONS) {
                     throw new ApiException(
                             Errors.POLICY_VIOLATION,
@@ -87,7 +90,11 @@ public final class CreatePartitions {
     }
 
     private void create(
-            MetadataImage image, CreatePartitionsTopic request, List<MetadataRecord> records, MutationQuota quota) {
+            MetadataImage image,
+            CreatePartitionsTopic request,
+            List<MetadataRecord> records,
+            MutationQuota quota,
+            long nowMs) {
         @Nullable TopicImage topic = image.topics().topic(request.name());
         if (topic == null) {
             throw new ApiException(Errors.UNKNOWN_TOPIC_OR_PARTITION);
@@ -112,9 +119,12 @@ public final class CreatePartitions {
                             + " is stored, so most of them would lose their state. To spread the load, reassign the"
                             + " partitions.");
         }
-        int leaderEpoch = firstLeaderEpoch(topic);
+        int leaderEpoch = firstLeaderEpoch(image, topic);
+        boolean storesHistory = image.features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_14);
         for (String offsets : OFFSET_TOPICS) {
-            if ((leaderEpoch > 0 || image.isRecoveryUnfinished()) && mayKeepOffsetsOfLostPartitions(image, offsets)) {
+            if (!storesHistory
+                    && (leaderEpoch > 0 || image.isRecoveryUnfinished())
+                    && mayKeepOffsetsOfLostPartitions(image, offsets)) {
                 throw new ApiException(
                         Errors.COORDINATOR_NOT_AVAILABLE,
                         "After a recovery or restore of the metadata, partitions can be added once all partitions of "
@@ -135,19 +145,25 @@ public final class CreatePartitions {
         Id id = MetadataRecords.id(topic.id());
         for (int i = 0; i < added; i++) {
             int partition = existing + i;
-            records.add(MetadataRecords.of(
+            var record =
                     Placement.newPartition(image.cluster(), placements.get(i), partition)
                             .toRecord(id, partition)
                             .toBuilder()
-                            .setLeaderEpoch(leaderEpoch)
-                            .build()));
+                            .setLeaderEpoch(leaderEpoch);
+            if (storesHistory && leaderEpoch > 0) {
+                record.setHistory(new PartitionHistory(leaderEpoch, nowMs, 0).toRecord());
+            }
+            records.add(MetadataRecords.of(record.build()));
         }
     }
 
     /// If older metadata was brought back, the partition may have existed before. Its old logs, and what clients
     /// remember of it, must then be of earlier epochs, so it starts where the topic's other partitions are.
-    private static int firstLeaderEpoch(TopicImage topic) {
-        int highest = topic.partitions().values().stream()
+    private static int firstLeaderEpoch(MetadataImage image, TopicImage topic) {
+        // The epochs of a topic do not skip until one of its brokers has accepted the older metadata.
+        boolean isOffline = topic.partitions().values().stream().noneMatch(PartitionRegistration::hasLeader);
+        int highest = (isOffline ? image.topics().topics().stream() : Stream.of(topic))
+                .flatMap(it -> it.partitions().values().stream())
                 .mapToInt(PartitionRegistration::leaderEpoch)
                 .max()
                 .orElse(0);

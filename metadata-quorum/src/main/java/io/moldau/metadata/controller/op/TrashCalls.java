@@ -2,6 +2,7 @@ package io.moldau.metadata.controller.op;
 
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.MoldauVersion;
 import io.moldau.common.Uuid;
 import io.moldau.metadata.controller.ControllerResult;
 import io.moldau.metadata.controller.ControllerSettings;
@@ -109,7 +110,9 @@ public final class TrashCalls {
         records.add(MetadataRecord.newBuilder()
                 .setUndeleteTopic(UndeleteTopicRecord.newBuilder()
                         .setTopicId(request.getTopicId())
-                        .setName(name))
+                        .setName(name)
+                        .setRenamed(!name.equals(trashed.name())
+                                && image.features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_14)))
                 .build());
         return ControllerResult.of(records, response.build());
     }

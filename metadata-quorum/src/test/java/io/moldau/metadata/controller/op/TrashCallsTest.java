@@ -15,6 +15,7 @@ import io.moldau.metadata.message.ReclaimTrashRequest;
 import io.moldau.metadata.message.UndeleteTopicRequest;
 import io.moldau.metadata.message.UndeleteTopicResponse;
 import io.moldau.metadata.partition.LeaderRecoveryState;
+import io.moldau.metadata.partition.PartitionHistory;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.record.BrokerRegistrationChangeRecord;
 import io.moldau.metadata.record.FeatureLevelRecord;
@@ -103,6 +104,22 @@ class TrashCallsTest {
 
     private PartitionRegistration partition() {
         return TestImages.partition(image, "t", 0);
+    }
+
+    @Test
+    void theFirstEpochUnderAnotherNameIsStoredFromLevel14On() {
+        level(13);
+        delete("t", 0);
+        undelete("u");
+        level(14);
+        delete("u", 0);
+        undelete("u");
+        assertThat(TestImages.partition(image, "u", 0).history()).isEqualTo(PartitionHistory.NONE);
+
+        delete("u", 0);
+        undelete("t");
+
+        assertThat(partition().history().renamedEpoch()).isEqualTo(partition().leaderEpoch());
     }
 
     @Test
