@@ -6,6 +6,7 @@ import io.moldau.log.piece.Pieces;
 import io.moldau.log.store.ObjectStore;
 import io.moldau.log.store.StoreException;
 import io.moldau.metadata.image.TierPointer;
+import io.moldau.metadata.partition.PartitionHistory;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -33,10 +34,11 @@ final class DerivedManifest {
 
     /// Null unless the store has all the pointer's records. Its garbage is left to the sweep.
     ///
+    /// @param history of the partition, whose prefix may also have the pieces of a lost one
     /// @throws StoreException of kind CORRUPT if the store has two different pieces for one link of the chain
     @Nullable
-    TierManifest of(String prefix, TierPointer tier) throws StoreException {
-        Map<Long, List<Link>> byEnd = readLinks(prefix);
+    TierManifest of(String prefix, TierPointer tier, PartitionHistory history) throws StoreException {
+        Map<Long, List<Link>> byEnd = readLinks(prefix, history);
         var pieces = new ArrayList<Piece>();
         long end = tier.endOffset();
         while (end > tier.startOffset()) {
@@ -71,9 +73,10 @@ final class DerivedManifest {
         return manifest;
     }
 
-    private Map<Long, List<Link>> readLinks(String prefix) throws StoreException {
+    private Map<Long, List<Link>> readLinks(String prefix, PartitionHistory history) throws StoreException {
         var entries = new HashMap<String, ObjectStore.Entry>();
         objects.forEach(prefix, entry -> entries.put(entry.key().substring(prefix.length()), entry));
+        entries.keySet().removeIf(name -> history.isEpochOfLostPartition(TierNames.leaderEpochOf(name)));
         links.keySet().removeIf(name -> !entries.keySet().containsAll(Pieces.keys(name)));
         String suffix = Pieces.indexKey("");
         for (String key : entries.keySet().stream().sorted().toList()) {

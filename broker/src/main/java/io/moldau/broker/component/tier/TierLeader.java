@@ -349,7 +349,10 @@ final class TierLeader {
             }
             String prefix = tiers.prefix(partition);
             boolean isDeleted = failure.kind() == StoreException.Kind.NOT_FOUND;
-            if (isDeleted && derivedManifest.of(prefix, tier) instanceof TierManifest derived) {
+            if (isDeleted
+                    && derivedManifest.of(
+                                    prefix, tier, node.cache().image().topics().history(partition.topicPartition()))
+                            instanceof TierManifest derived) {
                 restoreManifest(tier, derived);
                 return true;
             }

@@ -94,6 +94,12 @@ public final class TierNames {
                         : predecessors.stream().anyMatch(it -> parts.group(1).equals(tag(it))));
     }
 
+    /// -1 if the name is not one that [#fresh] makes.
+    static int leaderEpochOf(String name) {
+        Matcher parts = OBJECT.matcher(name);
+        return parts.matches() ? Integer.parseInt(parts.group(2)) : -1;
+    }
+
     static boolean isManifestAfter(String name, long generation) {
         Matcher parts = OBJECT.matcher(name);
         return parts.matches() && name.endsWith(MANIFEST) && Long.parseLong(parts.group(3)) > generation;

@@ -12,9 +12,11 @@ import io.moldau.log.store.ObjectContent;
 import io.moldau.log.store.SimulatedStore;
 import io.moldau.log.store.StoreException;
 import io.moldau.metadata.image.TierPointer;
+import io.moldau.metadata.partition.PartitionHistory;
 import io.moldau.wire.record.BatchBuilder;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -215,13 +217,25 @@ class TierRebuildTest {
                 .hasMessageContainingAll(all.get(1).name(), other.name());
     }
 
+    @Test
+    void thePiecesOfALostPartitionAreIgnored() throws Exception {
+        Piece added = piece(0, 9000);
+
+        TierManifest derived = new DerivedManifest(objects)
+                .of(PREFIX, new TierPointer(3, 0, 10, 9000, bytesOf(1), "m"), new PartitionHistory(9000, 1, 0));
+
+        assertThat(Objects.requireNonNull(derived).pieces())
+                .extracting(Piece::name)
+                .containsExactly(added.name());
+    }
+
     private long bytesOf(int pieces) {
         return new TierManifest(all.subList(0, pieces), List.of()).bytes();
     }
 
     /// The end offsets of the pieces.
     private @Nullable List<Long> derive(TierPointer tier) throws StoreException {
-        TierManifest derived = new DerivedManifest(objects).of(PREFIX, tier);
+        TierManifest derived = new DerivedManifest(objects).of(PREFIX, tier, PartitionHistory.NONE);
         return derived == null
                 ? null
                 : derived.pieces().stream().map(Piece::endOffset).toList();
