@@ -12,12 +12,15 @@ import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A topic is undeleted under another name.
 class RenamedTopicTest {
@@ -49,7 +52,6 @@ class RenamedTopicTest {
                             cluster.node(1).metadata().image().topics().topic("old"))
                     .id();
             admin.deleteTopics(List.of("old")).all().get();
-            // The client fails on one id under two names, so it must have seen the deletion.
             Await.until(
                     "the client creates the topic again",
                     () -> cluster.node(1).metadata().image().topics().topic("old") instanceof TopicImage it
@@ -62,6 +64,40 @@ class RenamedTopicTest {
             assertThat(producer.send(record("new", timestamp)).get().offset()).isEqualTo(2);
             assertThat(producer.send(record("new", timestamp + 1)).get().offset())
                     .isEqualTo(3);
+        }
+    }
+
+    @ParameterizedTest(name = "the old name is in use again: {0}")
+    @ValueSource(booleans = {false, true})
+    void aProducerThatHasMissedTheDeletionCanUseTheNewName(boolean reused, @TempDir Path data) throws Exception {
+        try (var cluster = TestCluster.combined(data, 1).start();
+                var admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
+                var producer = new KafkaProducer<>(
+                        Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers()),
+                        new StringSerializer(),
+                        new StringSerializer())) {
+            producer.send(record("old", 1)).get();
+            Uuid topicId = Objects.requireNonNull(
+                            cluster.node(1).metadata().image().topics().topic("old"))
+                    .id();
+            admin.deleteTopics(List.of("old")).all().get();
+            if (reused) {
+                admin.createTopics(List.of(new NewTopic("old", 1, (short) 1)))
+                        .all()
+                        .get();
+            }
+            cluster.undelete(topicId, "new");
+            Await.until(
+                    "the new name",
+                    () -> cluster.node(1).metadata().image().topics().topic("new") != null);
+
+            assertThat(producer.send(record("new", 1)).get().offset()).isEqualTo(1);
+
+            assertThat(admin.listOffsets(Map.of(new TopicPartition("new", 0), OffsetSpec.latest()))
+                            .all()
+                            .get())
+                    .hasSize(1);
+            assertThat(admin.listTopics().names().get().contains("old")).isEqualTo(reused);
         }
     }
 

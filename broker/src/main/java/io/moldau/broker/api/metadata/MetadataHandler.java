@@ -16,6 +16,7 @@ import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
 import io.moldau.common.acl.AclOperation;
 import io.moldau.common.acl.ResourceType;
+import io.moldau.common.time.Time;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
@@ -57,16 +58,23 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
     private final TopicCreator creator;
     private final boolean autoCreate;
     private final HungUpBrokers hungUp;
+    private final Time time;
     private final EncodedResponses encoded = new EncodedResponses();
 
     /// @param autoCreate `auto.create.topics.enable`
     public MetadataHandler(
-            int localId, MetadataCache cache, TopicCreator creator, boolean autoCreate, HungUpBrokers hungUp) {
+            int localId,
+            MetadataCache cache,
+            TopicCreator creator,
+            boolean autoCreate,
+            HungUpBrokers hungUp,
+            Time time) {
         this.localId = localId;
         this.cache = cache;
         this.creator = creator;
         this.autoCreate = autoCreate;
         this.hungUp = hungUp;
+        this.time = time;
     }
 
     @Override
@@ -109,6 +117,13 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
                     missing.add(name);
                 }
             }
+        }
+        if (!image.trash().formerNames().isEmpty() && context.software().name().equals(OutdatedNames.CLIENT)) {
+            OutdatedNames.addTo(
+                    names,
+                    image,
+                    time.milliseconds(),
+                    name -> rights.may(AclOperation.DESCRIBE, ResourceType.TOPIC, name));
         }
         if (missing.isEmpty() && decided.isEmpty()) {
             context.respond(knownTopics(rights, view, request, version, names));
@@ -167,8 +182,8 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
         return rights.may(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.name());
     }
 
-    /// What a producer or consumer asks again and again. Only topics that exist, so that strangers cannot fill the
-    /// store with names.
+    /// What a producer or consumer asks again and again. Only topics that exist or did, so that strangers cannot
+    /// fill the store with names.
     private Message knownTopics(
             Rights rights, ClusterView view, MetadataRequestData request, short version, Set<String> names) {
         boolean plain = !request.includeTopicAuthorizedOperations() && !request.includeClusterAuthorizedOperations();

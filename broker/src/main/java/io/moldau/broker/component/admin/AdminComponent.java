@@ -47,7 +47,7 @@ public record AdminComponent(
         routes.on(
                         ApiKey.METADATA,
                         MetadataRequestData.class,
-                        new MetadataHandler(localId, cache, creator, autoCreateTopics, hungUp))
+                        new MetadataHandler(localId, cache, creator, autoCreateTopics, hungUp, node.time()))
                 .on(
                         ApiKey.DESCRIBE_CLUSTER,
                         DescribeClusterRequestData.class,

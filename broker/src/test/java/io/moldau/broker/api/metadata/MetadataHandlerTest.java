@@ -48,7 +48,8 @@ class MetadataHandlerTest {
                 metadata.cache(),
                 new TopicCreator(controller, metadata.cache(), Map.of(), TopicCreator.Defaults.OF_CONTROLLER, time),
                 autoCreate,
-                hungUp);
+                hungUp,
+                time);
     }
 
     private MetadataResponseData ask(int version, MetadataRequestData request) {
