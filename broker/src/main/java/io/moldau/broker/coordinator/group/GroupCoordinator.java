@@ -226,7 +226,7 @@ public final class GroupCoordinator {
                 shard -> namesDeletedTopic(request)
                         ? refuseDeletedTopic(request, reply)
                         : shard.commitOffsets(context, request, reply, time.milliseconds()),
-                error -> reply.complete(CommittedOffsets.commitError(request, error)));
+                error -> reply.complete(OffsetCommits.commitError(request, error)));
     }
 
     /// The same in a transaction: the offsets count when it is committed. Its coordinator has to know of them first.
@@ -238,7 +238,7 @@ public final class GroupCoordinator {
             OffsetCommitRequestData request,
             Reply<OffsetCommitResponseData> reply) {
         if (request.groupId().isEmpty()) {
-            reply.complete(CommittedOffsets.commitError(request, Errors.INVALID_GROUP_ID));
+            reply.complete(OffsetCommits.commitError(request, Errors.INVALID_GROUP_ID));
             return;
         }
         int partition = partitionFor(request.groupId());
@@ -258,7 +258,7 @@ public final class GroupCoordinator {
                                         ? refuseDeletedTopic(request, reply)
                                         : shard.commitTransactionalOffsets(
                                                 context, request, reply, time.milliseconds()),
-                                error -> reply.complete(CommittedOffsets.commitError(request, error)));
+                                error -> reply.complete(OffsetCommits.commitError(request, error)));
                     }
 
                     @Override
@@ -266,7 +266,7 @@ public final class GroupCoordinator {
                         var told = error == Errors.NETWORK_EXCEPTION
                                 ? Errors.COORDINATOR_LOAD_IN_PROGRESS
                                 : ClassicGroups.storeError(error);
-                        reply.complete(CommittedOffsets.commitError(request, told));
+                        reply.complete(OffsetCommits.commitError(request, told));
                     }
                 });
     }
@@ -286,7 +286,7 @@ public final class GroupCoordinator {
     /// Clients retry this error, and the handler then responds for each topic separately.
     private static CoordinatorResult refuseDeletedTopic(
             OffsetCommitRequestData request, Reply<OffsetCommitResponseData> reply) {
-        return answered(reply, CommittedOffsets.commitError(request, Errors.UNKNOWN_TOPIC_OR_PARTITION));
+        return answered(reply, OffsetCommits.commitError(request, Errors.UNKNOWN_TOPIC_OR_PARTITION));
     }
 
     /// A transaction with offsets in this partition has ended; see [io.moldau.broker.transaction.MarkerWriter].

@@ -198,7 +198,7 @@ final class GroupDescriber {
 
     // ---- census ----
 
-    GroupCensus census(CommittedOffsets offsets, int mostGroups, int mostOffsets) {
+    GroupCensus census(OffsetFetches offsets, int mostGroups, int mostOffsets) {
         var named = new ArrayList<GroupCensus.Group>();
         int groupsLeftOff = 0;
         int offsetsLeftOff = 0;

@@ -93,6 +93,10 @@ public final class GroupShard implements CoordinatorShard {
     private final GroupDescriber describer;
     private final StreamsGroupDescriber streamsDescriber;
     private final CommittedOffsets offsets;
+    private final OffsetCommits commits;
+    private final OffsetFetches fetches;
+    private final OffsetRemovals removals;
+    private final OrphanedOffsets orphans;
     private final PlannedChanges changes;
 
     public GroupShard(GroupCoordinatorConfig config, RandomGenerator random, GroupSurroundings surroundings) {
@@ -122,7 +126,11 @@ public final class GroupShard implements CoordinatorShard {
         this.streams = new StreamsGroups(groups, surroundings);
         this.describer = new GroupDescriber(groups, planner);
         this.streamsDescriber = new StreamsGroupDescriber(groups, streams.memory());
-        this.offsets = new CommittedOffsets(timeline, groups, classic, config, this.offsetMemory, surroundings.image());
+        this.offsets = new CommittedOffsets(timeline, this.offsetMemory);
+        this.commits = new OffsetCommits(offsets, groups, classic, config, this.offsetMemory, surroundings.image());
+        this.orphans = new OrphanedOffsets(offsets, surroundings.image());
+        this.fetches = new OffsetFetches(offsets, orphans, groups, surroundings.image());
+        this.removals = new OffsetRemovals(offsets, groups, config, surroundings.image());
     }
 
     /// Plans an operation; where it is refused, nothing of the plan remains.
@@ -318,7 +326,7 @@ public final class GroupShard implements CoordinatorShard {
             long nowMs) {
         var out = new CoordinatorResult.Builder();
         boolean isNew = groups.find(request.groupId()) == null;
-        offsets.commit(context, request, transactional, reply, nowMs, out);
+        commits.commit(context, request, transactional, reply, nowMs, out);
         if (isNew && !out.records().isEmpty()) {
             surroundings.events().changed(request.groupId(), Group.Type.CLASSIC, new GroupChange.Created());
         }
@@ -329,7 +337,7 @@ public final class GroupShard implements CoordinatorShard {
     /// committed now.
     CoordinatorResult fetchOffsets(
             OffsetFetchRequestGroup request, boolean requireStable, Reply<OffsetFetchResponseGroup> reply) {
-        var response = offsets.fetch(request, !requireStable, requireStable);
+        var response = fetches.fetch(request, !requireStable, requireStable);
         if (!requireStable) {
             return new CoordinatorResult.Builder().answer(reply, response).build();
         }
@@ -345,27 +353,27 @@ public final class GroupShard implements CoordinatorShard {
 
     CoordinatorResult deleteOffsets(OffsetDeleteRequestData request, Reply<OffsetDeleteResponseData> reply) {
         var out = new CoordinatorResult.Builder();
-        offsets.delete(request, reply, out);
+        removals.delete(request, reply, out);
         return out.build();
     }
 
     CoordinatorResult onTopicsDeleted(Map<String, Uuid> topics) {
         var out = new CoordinatorResult.Builder().splittable();
-        offsets.onTopicsDeleted(topics, out);
+        orphans.onTopicsDeleted(topics, out);
         shares.groups().onTopicsDeleted(topics.values(), out);
         return out.build();
     }
 
     /// To be called after the load, before any commit.
     void findLostOffsets(int leaderEpoch, MetadataImage atElection) {
-        offsets.onEpoch(leaderEpoch);
-        offsets.findLost(atElection);
+        orphans.onEpoch(leaderEpoch);
+        orphans.findLost(atElection);
     }
 
     /// @param currentId the id of a topic that exists, or null; nothing older than what the offsets were committed by
     CoordinatorResult removeOrphanedOffsets(Function<String, @Nullable Uuid> currentId) {
         var out = new CoordinatorResult.Builder().splittable();
-        offsets.removeOrphans(currentId, out);
+        orphans.removeOrphans(currentId, out);
         shares.groups().onTopicsDeleted(shares.groups().missingTopics(), out);
         return out.build();
     }
@@ -384,7 +392,7 @@ public final class GroupShard implements CoordinatorShard {
     ///
     /// @param mostOffsets in all; the first groups get theirs
     GroupCensus census(int mostGroups, int mostOffsets) {
-        return describer.census(offsets, mostGroups, mostOffsets);
+        return describer.census(fetches, mostGroups, mostOffsets);
     }
 
     CoordinatorResult deleteGroup(String groupId, Reply<DeletableGroupResult> reply) {
@@ -394,7 +402,7 @@ public final class GroupShard implements CoordinatorShard {
             return out.answer(reply, deleteResult(groupId, refused)).build();
         }
         // The offsets came in many batches and may not fit into one. A deletion that fails half-way can be repeated.
-        offsets.deleteAll(groupId, out.splittable());
+        removals.deleteAll(groupId, out.splittable());
         writeTombstones(groupId, "delete request", out);
         return out.then(Completion.answer(
                         reply,
@@ -478,7 +486,7 @@ public final class GroupShard implements CoordinatorShard {
             case GroupTimer.RejoinTimeout rejoin -> consumers.onRejoinTimeout(rejoin, nowMs, out);
             case GroupTimer.FetchAssignmentTimeout fetch -> consumers.onFetchAssignmentTimeout(fetch, nowMs, out);
             case GroupTimer.FirstMembers(String groupId) -> streams.onFirstMembers(groupId, nowMs, out);
-            case GroupTimer.RemoveOrphans() -> offsets.removeOrphans(surroundings::topicId, out.splittable());
+            case GroupTimer.RemoveOrphans() -> orphans.removeOrphans(surroundings::topicId, out.splittable());
             case GroupTimer.Cleanup() -> cleanUp(nowMs, out);
         }
     }
@@ -490,7 +498,7 @@ public final class GroupShard implements CoordinatorShard {
         for (var entry : groups.map().entries()) {
             var group = entry.getValue();
             // What a share group has read is kept elsewhere, for as long as it is not deleted.
-            boolean nothingLeft = expires && group.commitsOffsets() && offsets.expire(group, nowMs, out);
+            boolean nothingLeft = expires && group.commitsOffsets() && removals.expire(group, nowMs, out);
             if (nothingLeft && group.isUnused()) {
                 writeTombstones(group.groupId(), "no members and no offsets", out);
             }
@@ -507,8 +515,8 @@ public final class GroupShard implements CoordinatorShard {
     public void replay(long producerId, short producerEpoch, CoordinatorRecord record, long timestampMs) {
         replay(producerId, producerEpoch, record);
         switch (record.key()) {
-            case ConsumerGroupMetadataKey key -> offsets.epochStored(key.groupId(), record, timestampMs);
-            case StreamsGroupMetadataKey key -> offsets.epochStored(key.groupId(), record, timestampMs);
+            case ConsumerGroupMetadataKey key -> removals.epochStored(key.groupId(), record, timestampMs);
+            case StreamsGroupMetadataKey key -> removals.epochStored(key.groupId(), record, timestampMs);
             default -> {}
         }
     }
@@ -589,7 +597,7 @@ public final class GroupShard implements CoordinatorShard {
 
     @Override
     public void onLoading(int leaderEpoch) {
-        offsets.onEpoch(leaderEpoch);
+        orphans.onEpoch(leaderEpoch);
     }
 
     @Override

@@ -6,11 +6,11 @@ import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
 import java.util.Collections;
 import java.util.IdentityHashMap;
-import java.util.Map;
 import java.util.Set;
 
 /// The offsets of partitions that a quorum recovery has taken back. Once such a partition is added again, a consumer
-/// would skip its records up to the old offset. Owned by its [CommittedOffsets]; bounded by what that has loaded.
+/// would skip its records up to the old offset. Owned by its [OrphanedOffsets]; bounded by what the shard has
+/// loaded.
 final class LostOffsets {
     /// By identity, because a later commit for the new partition may be equal.
     private final Set<CommittedOffset> found = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -34,7 +34,7 @@ final class LostOffsets {
     }
 
     private void addIfOfThatTopic(TopicPartition partition, CommittedOffset offset, MetadataImage image) {
-        if (partition.equals(new TrashedOffsets(image, Map.of()).home(partition, offset))) {
+        if (partition.equals(TrashedOffsets.of(image).home(partition, offset))) {
             found.add(offset);
         }
     }

@@ -20,6 +20,10 @@ import org.jspecify.annotations.Nullable;
 record TrashedOffsets(MetadataImage image, Map<String, Uuid> deleted) {
     private record Stored(TopicPartition key, CommittedOffset offset) {}
 
+    static TrashedOffsets of(MetadataImage image) {
+        return new TrashedOffsets(image, Map.of());
+    }
+
     /// False if every offset is under its topic's name, or is of no topic.
     boolean mayBeMisplaced() {
         return !image.trash().formerNames().isEmpty();

@@ -333,6 +333,10 @@ class CommittedOffsetsTest {
                         .build())));
 
         assertThat(it.committed("t", 1)).isEqualTo(expected);
+        assertThat(it.shard().census(1, 1).groups().getFirst().offsets())
+                .extracting(GroupCensus.Offset::offset)
+                .as("for the lag")
+                .containsExactly(expected);
     }
 
     private Uuid loadLostPartitionThatIsAddedAgain() {
