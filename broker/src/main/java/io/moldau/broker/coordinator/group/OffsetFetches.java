@@ -1,5 +1,9 @@
 package io.moldau.broker.coordinator.group;
 
+import io.moldau.broker.coordinator.runtime.Completion;
+import io.moldau.broker.coordinator.runtime.CoordinatorResult;
+import io.moldau.broker.coordinator.runtime.LeadershipChecks;
+import io.moldau.broker.coordinator.runtime.Reply;
 import io.moldau.broker.coordinator.runtime.TimelineMap;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
@@ -27,6 +31,10 @@ final class OffsetFetches {
     private final GroupTable groups;
     private final Supplier<MetadataImage> image;
 
+    /// No topic has an empty name.
+    private final LeadershipChecks leadership =
+            new LeadershipChecks(GroupRecords.offsetTombstone("", new TopicPartition("", 0)));
+
     OffsetFetches(CommittedOffsets offsets, OrphanedOffsets orphans, GroupTable groups, Supplier<MetadataImage> image) {
         this.offsets = offsets;
         this.orphans = orphans;
@@ -34,10 +42,74 @@ final class OffsetFetches {
         this.image = image;
     }
 
-    /// @param committedOnly whether to show the committed state; else the latest, of which the caller then waits
-    ///     until it is committed
+    /// Consumers request stable offsets. Other requests, as from monitoring, get what is committed now.
+    CoordinatorResult serve(
+            OffsetFetchRequestGroup request, boolean requireStable, Reply<OffsetFetchResponseGroup> reply) {
+        var committed = fetch(request, true, requireStable);
+        // A successor may have the missing offset, and a reset to the log end would skip records. An outdated offset
+        // only repeats some, which is no reason to wait for a follower that hangs.
+        if (requireStable && lacksAnOffset(committed)) {
+            return leadership.confirm(new Confirmed(request, reply));
+        }
+        return requireStable
+                ? stable(request, committed, reply)
+                : new CoordinatorResult.Builder().answer(reply, committed).build();
+    }
+
+    private static boolean lacksAnOffset(OffsetFetchResponseGroup response) {
+        return response.topics().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .anyMatch(it -> it.committedOffset() == INVALID_OFFSET && it.errorCode() == Errors.NONE.code());
+    }
+
+    private final class Confirmed implements Completion {
+        private final OffsetFetchRequestGroup request;
+        private final Reply<OffsetFetchResponseGroup> reply;
+
+        Confirmed(OffsetFetchRequestGroup request, Reply<OffsetFetchResponseGroup> reply) {
+            this.request = request;
+            this.reply = reply;
+        }
+
+        @Override
+        public CoordinatorResult onCommitted(long nowMs) {
+            return stable(request, fetch(request, true, true), reply);
+        }
+
+        @Override
+        public CoordinatorResult onFailed(Errors error, long nowMs) {
+            // Too few replicas or a full disk can last long, and would keep consumers from starting.
+            return error == Errors.NOT_ENOUGH_REPLICAS || error == Errors.KAFKA_STORAGE_ERROR
+                    ? onCommitted(nowMs)
+                    : new CoordinatorResult.Builder()
+                            .answer(reply, failed(request.groupId(), error))
+                            .build();
+        }
+    }
+
+    /// Waits for the shard's uncommitted records only if they change the response.
+    private CoordinatorResult stable(
+            OffsetFetchRequestGroup request,
+            OffsetFetchResponseGroup committed,
+            Reply<OffsetFetchResponseGroup> reply) {
+        var latest = fetch(request, false, true);
+        var out = new CoordinatorResult.Builder();
+        return (latest.equals(committed)
+                        ? out.answer(reply, committed)
+                        : out.then(Completion.answer(reply, latest, error -> failed(request.groupId(), error))))
+                .build();
+    }
+
+    private static OffsetFetchResponseGroup failed(String groupId, Errors error) {
+        return new OffsetFetchResponseGroup()
+                .setGroupId(groupId)
+                .setErrorCode(ClassicGroups.storeError(error).code());
+    }
+
+    /// @param committedOnly whether to show the committed state, or else the latest
     /// @param requireStable whether partitions with an open transaction get UNSTABLE_OFFSET_COMMIT
-    OffsetFetchResponseGroup fetch(OffsetFetchRequestGroup request, boolean committedOnly, boolean requireStable) {
+    private OffsetFetchResponseGroup fetch(
+            OffsetFetchRequestGroup request, boolean committedOnly, boolean requireStable) {
         var response = new OffsetFetchResponseGroup().setGroupId(request.groupId());
         var group = committedOnly ? groups.map().committed(request.groupId()) : groups.find(request.groupId());
         var ofGroup = group == null || group.isDead() ? null : offsets.ofGroup(request.groupId());

@@ -80,6 +80,38 @@ class CommittedOffsetsTest {
     }
 
     @Test
+    void aReplacedCoordinatorDoesNotReportAnOffsetAsMissing() {
+        it.commitError("", -1);
+
+        it.refuseNextWrite(Errors.NOT_LEADER_OR_FOLLOWER);
+        assertThat(it.fetch(true, "t", 0, 1).get().errorCode()).isEqualTo(Errors.NOT_COORDINATOR.code());
+
+        // Its followers fetch from the successor.
+        it.holdCommits();
+        assertThat(it.fetch(true, "t", 0, 1).isThere()).isFalse();
+    }
+
+    @Test
+    void consumersWithOffsetsStartWhileALeadershipCheckHangs() {
+        it.commitError("", -1);
+        it.holdCommits();
+        it.fetch(true, "t", 1);
+
+        assertThat(it.fetch(true, "t", 0).isThere()).isTrue();
+        assertThat(it.fetch(false, "t", 1).isThere()).as("monitoring").isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NOT_ENOUGH_REPLICAS", "KAFKA_STORAGE_ERROR"})
+    void aCoordinatorThatLacksReplicasOrDiskSpaceReportsAnOffsetAsMissing(Errors error) {
+        it.refuseNextWrite(error);
+
+        var topic = it.fetch(true, "t", 0).get().topics().getFirst();
+
+        assertThat(topic.partitions().getFirst().committedOffset()).isEqualTo(-1);
+    }
+
+    @Test
     void aRefusedWriteLeavesTheOffsetAsItWas() {
         it.commitError("", -1);
         it.refuseNextWrite(Errors.NOT_ENOUGH_REPLICAS);
