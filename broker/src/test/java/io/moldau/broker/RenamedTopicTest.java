@@ -17,6 +17,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -98,6 +99,32 @@ class RenamedTopicTest {
                             .get())
                     .hasSize(1);
             assertThat(admin.listTopics().names().get().contains("old")).isEqualTo(reused);
+        }
+    }
+
+    @Test
+    void recordsForTheOldNameDoNotReachTheRenamedTopic(@TempDir Path data) throws Exception {
+        try (var cluster = TestCluster.combined(data, 1).start();
+                var admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
+                var producer = new KafkaProducer<>(
+                        Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers()),
+                        new StringSerializer(),
+                        new StringSerializer())) {
+            producer.send(record("old", 1)).get();
+            Uuid topicId = Objects.requireNonNull(
+                            cluster.node(1).metadata().image().topics().topic("old"))
+                    .id();
+            admin.deleteTopics(List.of("old")).all().get();
+            admin.createTopics(List.of(new NewTopic("old", 1, (short) 1))).all().get();
+            cluster.undelete(topicId, "new");
+            Await.until(
+                    "the new name",
+                    () -> cluster.node(1).metadata().image().topics().topic("new") != null);
+
+            assertThat(producer.send(record("old", 1)).get().offset())
+                    .as("in the recreated topic")
+                    .isZero();
+            assertThat(producer.send(record("new", 1)).get().offset()).isEqualTo(1);
         }
     }
 

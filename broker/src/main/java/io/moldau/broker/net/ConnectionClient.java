@@ -27,6 +27,7 @@ final class ConnectionClient {
     /// On the event loop only.
     private ClientSoftware software = ClientSoftware.UNKNOWN;
 
+    private boolean offeredTopicIds;
     private @Nullable ProducerSession producerSession;
 
     private volatile @Nullable Known known;
@@ -49,6 +50,14 @@ final class ConnectionClient {
 
     ClientSoftware software() {
         return software;
+    }
+
+    void offerTopicIds(boolean offered) {
+        offeredTopicIds = offered;
+    }
+
+    boolean wasOfferedTopicIds() {
+        return offeredTopicIds;
     }
 
     /// The listener that was connected to.

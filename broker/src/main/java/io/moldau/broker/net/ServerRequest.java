@@ -191,6 +191,16 @@ final class ServerRequest extends ResponseSequencer.Slot<ServerRequest> implemen
         connection.client().introduce(software);
     }
 
+    @Override
+    public boolean wasOfferedTopicIds() {
+        return connection.client().wasOfferedTopicIds();
+    }
+
+    @Override
+    public void offerTopicIds(boolean offered) {
+        connection.client().offerTopicIds(offered);
+    }
+
     /// Before the request is handled: what it draws from.
     void draw(ClientAllowances from, long nowNanos) {
         allowances = from;

@@ -64,6 +64,14 @@ public interface RequestContext {
     /// The peer's library says what it is; later requests of the connection know it. To be used on [#executor] only.
     default void introduce(ClientSoftware software) {}
 
+    /// Whether the connection's last ApiVersions response had a version of Produce with topic ids; false if there
+    /// was none. To be used on [#executor] only.
+    default boolean wasOfferedTopicIds() {
+        return false;
+    }
+
+    default void offerTopicIds(boolean offered) {}
+
     /// When the last byte of the request had arrived, on the node's monotonic clock.
     long receivedNanos();
 

@@ -1,6 +1,7 @@
 package io.moldau.broker.api.data;
 
 import io.moldau.broker.api.data.ProduceValidation.Verdict;
+import io.moldau.broker.api.metadata.RecentRenames;
 import io.moldau.broker.delayed.Deadlines.Deadline;
 import io.moldau.broker.replica.AppendCallback;
 import io.moldau.broker.replica.AppendTerms;
@@ -19,6 +20,7 @@ import io.moldau.common.acl.ResourceType;
 import io.moldau.log.AppendOutcome;
 import io.moldau.log.MemoryGate;
 import io.moldau.log.append.Rejection;
+import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.wire.message.ProduceRequestData;
@@ -135,6 +137,9 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
 
         /// Why nothing is waited for any more; guarded by `waiting`.
         private @Nullable String ended;
+
+        /// Set before the loop over the partitions is decided.
+        private boolean mustReconnect;
 
         /// Owned by the event loop.
         private long transactionalProducer = RecordBatch.NO_PRODUCER_ID;
@@ -327,6 +332,10 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
             try {
                 String name =
                         context.apiVersion() >= TOPIC_ID_VERSION ? partitions.topicName(topic.topicId()) : topic.name();
+                if (mayMeanFormerName(topic)) {
+                    mustReconnect = true;
+                    throw new ApiException(Errors.UNKNOWN_TOPIC_ID);
+                }
                 return partitions.online(new TopicPartition(name, data.index()));
             } catch (ApiException e) {
                 if (data.records() instanceof BufferRecords records) {
@@ -334,6 +343,18 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
                 }
                 throw e;
             }
+        }
+
+        /// Its records would reach another topic than it means, and its sequences there would pass for those of the
+        /// new name. On a new connection it names the topic. With acks=0 it would not send the records again.
+        private boolean mayMeanFormerName(TopicProduceData topic) {
+            MetadataImage image = partitions.image();
+            return context.apiVersion() >= TOPIC_ID_VERSION
+                    && !image.trash().formerNames().isEmpty()
+                    && request.acks() != ACKS_NONE
+                    && context.wasOfferedTopicIds()
+                    && RecentRenames.include(
+                            topic.topicId(), image, partitions.time().milliseconds());
         }
 
         /// The first batch of a transaction in the partition waits for the transaction coordinator.
@@ -560,6 +581,10 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
             }
             if (request.acks() == ACKS_NONE) {
                 answerNothing();
+                return;
+            }
+            if (mustReconnect) {
+                context.disconnect("Produce by id to a topic that was undeleted under another name");
                 return;
             }
             partitions.produceLatency().responded(context.receivedNanos());

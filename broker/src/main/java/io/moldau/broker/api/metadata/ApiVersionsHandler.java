@@ -7,6 +7,7 @@ import io.moldau.broker.request.RequestHandler;
 import io.moldau.broker.sasl.LoginState;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
+import io.moldau.common.time.Time;
 import io.moldau.metadata.image.FeaturesImage;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.VersionRange;
@@ -32,21 +33,27 @@ public final class ApiVersionsHandler implements RequestHandler<ApiVersionsReque
     /// Letters, digits, and between them also dots and dashes.
     private static final Pattern CLIENT_SOFTWARE = Pattern.compile("[a-zA-Z0-9](?:[a-zA-Z0-9.\\-]*[a-zA-Z0-9])?");
 
+    private static final short LAST_PRODUCE_BY_NAME = 12;
+
     private final int localId;
     private final MetadataCache cache;
     private final Map<String, VersionRange> supportedFeatures;
     private final Supplier<List<ApiKey>> served;
+    private final Time time;
+    private final RecentRenames renames = new RecentRenames();
 
     /// @param served the APIs this listener has handlers for
     public ApiVersionsHandler(
             int localId,
             MetadataCache cache,
             Map<String, VersionRange> supportedFeatures,
-            Supplier<List<ApiKey>> served) {
+            Supplier<List<ApiKey>> served,
+            Time time) {
         this.localId = localId;
         this.cache = cache;
         this.supportedFeatures = Map.copyOf(supportedFeatures);
         this.served = served;
+        this.time = time;
     }
 
     @Override
@@ -57,6 +64,14 @@ public final class ApiVersionsHandler implements RequestHandler<ApiVersionsReque
             return;
         }
         ApiVersionsResponseData answer = answer(context.apiVersion(), request);
+        // A topic id does not show whether the producer means the topic's former name.
+        boolean offersTopicIds = !renames.exist(cache.image(), time.milliseconds());
+        for (ApiVersion api : answer.apiKeys()) {
+            if (api.apiKey() == ApiKey.PRODUCE.id()) {
+                api.setMaxVersion(offersTopicIds ? api.maxVersion() : LAST_PRODUCE_BY_NAME);
+                context.offerTopicIds(offersTopicIds);
+            }
+        }
         if (context.apiVersion() >= 3 && answer.errorCode() == Errors.NONE.code()) {
             context.introduce(new ClientSoftware(request.clientSoftwareName(), request.clientSoftwareVersion()));
         }

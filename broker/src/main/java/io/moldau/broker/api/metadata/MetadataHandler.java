@@ -118,8 +118,8 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
                 }
             }
         }
-        if (!image.trash().formerNames().isEmpty() && context.software().name().equals(OutdatedNames.CLIENT)) {
-            OutdatedNames.addTo(
+        if (!image.trash().formerNames().isEmpty() && context.software().name().equals(RecentRenames.JAVA_CLIENT)) {
+            RecentRenames.addFormerNames(
                     names,
                     image,
                     time.milliseconds(),

@@ -31,6 +31,7 @@ import io.moldau.broker.request.RequestRouter;
 import io.moldau.broker.settings.BrokerSettings;
 import io.moldau.common.acl.AclOperation;
 import io.moldau.common.hazard.Hazards;
+import io.moldau.common.time.Time;
 import io.moldau.wire.message.AddRaftVoterRequestData;
 import io.moldau.wire.message.AlterClientQuotasRequestData;
 import io.moldau.wire.message.AlterConfigsRequestData;
@@ -78,6 +79,7 @@ public final class AdminApis {
     private final ConfigResolver resolver;
     private final LogLevels levels;
     private final Hazards hazards;
+    private final Time time;
     private final @Nullable String tokenSecret;
     private final int defaultReplicas;
 
@@ -89,6 +91,7 @@ public final class AdminApis {
 
     public AdminApis(NodeContext node, LogLevels levels) {
         this.hazards = node.hazards();
+        this.time = node.time();
         this.localId = node.nodeId();
         this.cache = node.cache();
         this.resolver = node.resolver();
@@ -225,7 +228,7 @@ public final class AdminApis {
         routes.on(
                 ApiKey.API_VERSIONS,
                 ApiVersionsRequestData.class,
-                new ApiVersionsHandler(localId, cache, BrokerSettings.FEATURES, served::get));
+                new ApiVersionsHandler(localId, cache, BrokerSettings.FEATURES, served::get, time));
         RequestRouter router = routes.build();
         served.set(router.apis());
         return router;
