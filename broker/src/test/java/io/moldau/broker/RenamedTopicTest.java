@@ -92,13 +92,12 @@ class RenamedTopicTest {
                     "the new name",
                     () -> cluster.node(1).metadata().image().topics().topic("new") != null);
 
-            assertThat(producer.send(record("new", 1)).get().offset()).isEqualTo(1);
+            assertThat(producer.partitionsFor("new")).hasSize(1);
 
-            assertThat(admin.listOffsets(Map.of(new TopicPartition("new", 0), OffsetSpec.latest()))
-                            .all()
-                            .get())
-                    .hasSize(1);
+            var latest = Map.of(new TopicPartition("new", 0), OffsetSpec.latest());
+            assertThat(admin.listOffsets(latest).all().get()).hasSize(1);
             assertThat(admin.listTopics().names().get().contains("old")).isEqualTo(reused);
+            assertThat(producer.send(record("new", 1)).get().offset()).isEqualTo(1);
         }
     }
 

@@ -118,7 +118,10 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
                 }
             }
         }
-        if (!image.trash().formerNames().isEmpty() && context.software().name().equals(RecentRenames.JAVA_CLIENT)) {
+        // Producers always allow the creation. Admin clients never do, and would report the other name's errors.
+        if (request.allowAutoTopicCreation()
+                && !image.trash().formerNames().isEmpty()
+                && context.software().name().equals(RecentRenames.JAVA_CLIENT)) {
             RecentRenames.addFormerNames(
                     names,
                     image,
