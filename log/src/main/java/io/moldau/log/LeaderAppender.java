@@ -8,6 +8,7 @@ import io.moldau.log.append.BatchValidator;
 import io.moldau.log.append.Recompression;
 import io.moldau.log.append.Rejection;
 import io.moldau.log.producer.EndTransactionMarker;
+import io.moldau.log.producer.Rename;
 import io.moldau.log.producer.SequenceCheck;
 import io.moldau.log.producer.TransactionTerms;
 import io.moldau.log.producer.VerificationGuard;
@@ -19,7 +20,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Appends what a client, or a coordinator of this node, hands to the leader: decides whether the batches may come into
@@ -42,8 +43,8 @@ final class LeaderAppender {
     private final BatchWriter writer;
     private final BatchValidator validator = new BatchValidator();
     private final RecordBatches batches = new RecordBatches();
-    private @Nullable LongSupplier findRename;
-    private long renamedAt;
+    private @Nullable Supplier<Rename> findRename;
+    private Rename rename = Rename.NONE;
 
     LeaderAppender(
             LogHome home,
@@ -74,22 +75,22 @@ final class LeaderAppender {
         }
     }
 
-    /// @param offset called at the next append of a producer, because it loads the log
-    void renamedAt(LongSupplier offset) {
+    /// @param find called at the next append of a producer, because it loads the log
+    void renamed(Supplier<Rename> find) {
         content.lock();
         try {
-            findRename = offset;
+            findRename = find;
         } finally {
             content.unlock();
         }
     }
 
-    private long renamedAt() {
+    private Rename rename() {
         if (findRename != null) {
-            renamedAt = findRename.getAsLong();
+            rename = findRename.get();
             findRename = null;
         }
-        return renamedAt;
+        return rename;
     }
 
     private TopicPartition partition() {
@@ -152,7 +153,7 @@ final class LeaderAppender {
         if (batch.hasProducerId()) {
             var check = producers
                     .states()
-                    .check(batch, context.origin().isClient(), marker, context.transaction(), renamedAt());
+                    .check(batch, context.origin().isClient(), marker, context.transaction(), rename());
             if (check instanceof SequenceCheck.Duplicate(long first, long last, long timestamp)) {
                 long appendTime = settings.rules().logAppendTime() ? timestamp : -1;
                 return new AppendOutcome.Duplicate(

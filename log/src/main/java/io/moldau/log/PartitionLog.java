@@ -10,6 +10,7 @@ import io.moldau.log.append.AppendRules;
 import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.log.producer.ActiveProducer;
 import io.moldau.log.producer.IdleBytes;
+import io.moldau.log.producer.Rename;
 import io.moldau.log.producer.TransactionTerms;
 import io.moldau.log.producer.VerificationGuard;
 import io.moldau.log.recovery.LogLoader;
@@ -486,8 +487,12 @@ public final class PartitionLog implements ScrubbedLog {
 
     /// For a leader that has begun its epoch: the topic has had its current name since `renamedEpoch`.
     /// Producers may start their sequences at 0 again there.
-    public void restartSequencesAt(int renamedEpoch) {
-        leaderAppender().renamedAt(() -> endOffsetForEpoch(renamedEpoch - 1).offset());
+    ///
+    /// @param deletedMs when it was deleted under its former name
+    public void restartSequencesAt(int renamedEpoch, long deletedMs) {
+        leaderAppender()
+                .renamed(() -> new Rename(
+                        endOffsetForEpoch(renamedEpoch - 1).offset(), view().localLogStartOffset(), deletedMs));
     }
 
     /// Writes an epoch without records to the epoch file, for a replica whose records are committed in it. Nothing

@@ -40,17 +40,16 @@ public final class ProducerStates {
     /// @param marker the content of a control batch, null for data
     public SequenceCheck check(
             RecordBatch batch, boolean fromClient, @Nullable EndTransactionMarker marker, TransactionTerms terms) {
-        return check(batch, fromClient, marker, terms, 0);
+        return check(batch, fromClient, marker, terms, Rename.NONE);
     }
 
-    /// @param renamedAt the first offset that was written under the topic's current name. Clients count sequences
-    ///     by name, so they can start at 0 again there, and do not retry what is before it
+    /// The same in a topic that may have had another name.
     public SequenceCheck check(
             RecordBatch batch,
             boolean fromClient,
             @Nullable EndTransactionMarker marker,
             TransactionTerms terms,
-            long renamedAt) {
+            Rename rename) {
         var entry = producers.get(batch.producerId());
         short epoch = batch.producerEpoch();
         if (marker != null) {
@@ -58,7 +57,7 @@ public final class ProducerStates {
         }
         if (entry != null && fromClient && entry.producerEpoch == epoch) {
             int seen = entry.find(batch.baseSequence(), batch.lastSequence());
-            if (seen >= 0 && entry.lastOffset(seen) >= renamedAt) {
+            if (seen >= 0 && !isOfFormerName(entry, seen, rename)) {
                 long last = entry.lastOffset(seen);
                 return new SequenceCheck.Duplicate(last - entry.offsetDelta(seen), last, entry.timestamp(seen));
             }
@@ -73,7 +72,7 @@ public final class ProducerStates {
             }
         }
         if (fromClient) {
-            var refused = checkSequence(entry, batch, renamedAt);
+            var refused = checkSequence(entry, batch, rename);
             if (refused != null) {
                 // A replaced leader can get the first batch of a later epoch without the marker before it.
                 var asked = verifications.of(batch.producerId());
@@ -166,7 +165,7 @@ public final class ProducerStates {
     }
 
     private SequenceCheck.@Nullable Refused checkSequence(
-            @Nullable ProducerEntry entry, RecordBatch batch, long renamedAt) {
+            @Nullable ProducerEntry entry, RecordBatch batch, Rename rename) {
         int first = batch.baseSequence();
         var asked = verifications.of(batch.producerId());
         if (asked != null) {
@@ -188,8 +187,12 @@ public final class ProducerStates {
         }
         int last = entry.lastSequence();
         boolean inOrder = first == last + 1L
-                || (first == 0 && (last == Integer.MAX_VALUE || entry.lastOffset(entry.batchCount() - 1) < renamedAt));
+                || (first == 0 && (last == Integer.MAX_VALUE || isOfFormerName(entry, entry.batchCount() - 1, rename)));
         return inOrder ? null : outOfOrder(batch, "the last sequence in the log is " + last);
+    }
+
+    private static boolean isOfFormerName(ProducerEntry entry, int batch, Rename rename) {
+        return rename.follows(entry.lastOffset(batch), entry.timestamp(batch));
     }
 
     private static SequenceCheck.Refused outOfOrder(RecordBatch batch, String reason) {

@@ -10,6 +10,7 @@ import io.moldau.wire.record.RecordBatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +20,7 @@ class ProducerStatesTest {
 
     private final ProducerStates states = new ProducerStates();
     private long nextOffset;
-    private long renamedAt;
+    private Rename rename = Rename.NONE;
 
     private static RecordBatch batch(int epoch, int sequence, int count, boolean transactional, long offset) {
         var builder = new BatchBuilder()
@@ -38,7 +39,7 @@ class ProducerStatesTest {
 
     private SequenceCheck send(int epoch, int sequence, int count, boolean transactional) {
         var batch = batch(epoch, sequence, count, transactional, nextOffset);
-        var check = states.check(batch, true, null, TransactionTerms.NONE, renamedAt);
+        var check = states.check(batch, true, null, TransactionTerms.NONE, rename);
         if (check instanceof SequenceCheck.InOrder) {
             states.append(batch, null);
             nextOffset += count;
@@ -63,7 +64,7 @@ class ProducerStatesTest {
         send(0, 0, 1);
         send(0, 1, 1);
         send(0, 2, 1);
-        renamedAt = nextOffset;
+        rename = new Rename(nextOffset, 0, 0);
 
         assertThat(error(send(0, 1, 1))).as("before its predecessor").isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
         assertThat(send(0, 0, 1)).isEqualTo(SequenceCheck.IN_ORDER);
@@ -74,9 +75,20 @@ class ProducerStatesTest {
     }
 
     @Test
+    void theTimestampDecidesBelowTheLocalLogStart() {
+        send(0, 0, 1);
+
+        rename = new Rename(1, 1, -TimeUnit.HOURS.toMillis(2));
+        assertThat(send(0, 0, 1)).as("long after the deletion").isEqualTo(new SequenceCheck.Duplicate(0, 0, 1000));
+
+        rename = new Rename(1, 1, 0);
+        assertThat(send(0, 0, 1)).isEqualTo(SequenceCheck.IN_ORDER);
+    }
+
+    @Test
     void sequencesContinueWhenTheOldNameReturns() {
         send(0, 0, 2);
-        renamedAt = nextOffset;
+        rename = new Rename(nextOffset, 0, 0);
 
         assertThat(send(0, 2, 1)).isEqualTo(SequenceCheck.IN_ORDER);
     }

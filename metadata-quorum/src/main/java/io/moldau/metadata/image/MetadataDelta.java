@@ -224,7 +224,7 @@ public final class MetadataDelta {
 
     private void apply(UndeleteTopicRecord record) {
         TrashedTopic trashed = trash.existing(MetadataRecords.uuid(record.getTopicId()));
-        topics.undelete(trashed.topic(), record.getName(), record.getRenamed());
+        topics.undelete(trashed, record.getName(), record.getRenamed());
         var resource = ConfigResource.topic(record.getName());
         configs = configs.replacing(resource, trashed.settings());
         touchedConfigs.add(resource);

@@ -120,7 +120,8 @@ public final class TopicsDelta {
         return topic;
     }
 
-    void undelete(TopicImage trashed, String name, boolean renamed) {
+    void undelete(TrashedTopic from, String name, boolean renamed) {
+        TopicImage trashed = from.topic();
         close();
         image = image.withTopic(name, trashed.id());
         changed.put(trashed.id(), new TreeSet<>());
@@ -133,7 +134,7 @@ public final class TopicsDelta {
         trashed.partitions().forEach((id, partition) -> {
             var newEpoch = PartitionChangeRecord.newBuilder().setLeader(partition.leader());
             PartitionRegistration next = partition.merge(newEpoch.build());
-            put(existing(trashed.id()), id, renamed ? next.renamed() : next);
+            put(existing(trashed.id()), id, renamed ? next.renamed(from.deletedMs()) : next);
         });
     }
 

@@ -9,14 +9,16 @@ import io.moldau.metadata.record.PartitionHistoryRecord;
 ///     0. A lost partition of this number may have existed, and all its epochs are lower
 /// @param addedMs when that was, by the controller's clock; else 0
 /// @param renamedEpoch the first leader epoch after the last undelete under another name; 0 if there was none
-public record PartitionHistory(int firstEpoch, long addedMs, int renamedEpoch) {
+/// @param deletedMs of the deletion before that undelete
+public record PartitionHistory(int firstEpoch, long addedMs, int renamedEpoch, long deletedMs) {
 
-    public static final PartitionHistory NONE = new PartitionHistory(0, 0, 0);
+    public static final PartitionHistory NONE = new PartitionHistory(0, 0, 0, 0);
 
     public static PartitionHistory from(PartitionHistoryRecord record) {
         return record.getFirstEpoch() == 0 && record.getRenamedEpoch() == 0
                 ? NONE
-                : new PartitionHistory(record.getFirstEpoch(), record.getAddedMs(), record.getRenamedEpoch());
+                : new PartitionHistory(
+                        record.getFirstEpoch(), record.getAddedMs(), record.getRenamedEpoch(), record.getDeletedMs());
     }
 
     public PartitionHistoryRecord toRecord() {
@@ -24,7 +26,12 @@ public record PartitionHistory(int firstEpoch, long addedMs, int renamedEpoch) {
                 .setFirstEpoch(firstEpoch)
                 .setAddedMs(addedMs)
                 .setRenamedEpoch(renamedEpoch)
+                .setDeletedMs(deletedMs)
                 .build();
+    }
+
+    public static PartitionHistory addedAt(int leaderEpoch, long nowMs) {
+        return new PartitionHistory(leaderEpoch, nowMs, 0, 0);
     }
 
     /// @param leaderEpoch -1 if it is unknown

@@ -260,9 +260,11 @@ public record PartitionRegistration(
     }
 
     /// With the current leader epoch as the first under a new name.
-    public PartitionRegistration renamed() {
+    public PartitionRegistration renamed(long deletedMs) {
         return from(toRecord(Id.getDefaultInstance(), 0).toBuilder()
-                .setHistory(history.toRecord().toBuilder().setRenamedEpoch(leaderEpoch))
+                .setHistory(history.toRecord().toBuilder()
+                        .setRenamedEpoch(leaderEpoch)
+                        .setDeletedMs(deletedMs))
                 .build());
     }
 

@@ -368,8 +368,10 @@ final class FormatTable {
             row(LEVEL_13, "AdvanceRestoreRequest", "warning"),
             row(LEVEL_13, "RestoreRecord", "warning"),
             // Level 14: where a partition was added again or renamed
-            row(LEVEL_14, "PartitionHistoryRecord", "first_epoch added_ms renamed_epoch"),
+            row(LEVEL_14, "PartitionHistoryRecord", "first_epoch added_ms renamed_epoch deleted_ms"),
             row(LEVEL_14, "PartitionRecord", "history"),
+            row(LEVEL_14, "SavedHistory", "partition history"),
+            row(LEVEL_14, "SavedTopic", "histories"),
             row(LEVEL_14, "UndeleteTopicRecord", "renamed"));
 
     private FormatTable() {}

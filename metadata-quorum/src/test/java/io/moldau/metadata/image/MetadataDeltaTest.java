@@ -106,7 +106,7 @@ class MetadataDeltaTest {
                         .toRecord(MetadataRecords.id(TOPIC), 0)
                         .toBuilder()
                         .setLeaderEpoch(9000)
-                        .setHistory(new PartitionHistory(9000, 1, 0).toRecord());
+                        .setHistory(PartitionHistory.addedAt(9000, 1).toRecord());
         MetadataImage after = TestImages.apply(before, List.of(MetadataRecords.of(again.build())));
 
         var changes = MetadataDelta.between(before, after).topicsDelta().localChanges(0);

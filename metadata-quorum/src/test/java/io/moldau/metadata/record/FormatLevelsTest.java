@@ -64,7 +64,7 @@ class FormatLevelsTest {
             Map.entry(MoldauVersion.LEVEL_11, 2L),
             Map.entry(MoldauVersion.LEVEL_12, 17L),
             Map.entry(MoldauVersion.LEVEL_13, 46L),
-            Map.entry(MoldauVersion.LEVEL_14, 8L));
+            Map.entry(MoldauVersion.LEVEL_14, 14L));
 
     @Test
     void everyMessageFieldAndEnumValueHasALevel() throws IOException {

@@ -32,7 +32,7 @@ class ReleasedEncodingTest {
             Map.entry(11, "cc50a355"),
             Map.entry(12, "aa112d1f"),
             Map.entry(13, "7b137b17"),
-            Map.entry(14, "9a2b8dca"));
+            Map.entry(14, "3534ae48"));
 
     private final Map<String, String> encodings = new HashMap<>();
 

@@ -293,6 +293,13 @@ final class CutAttempt {
                                         record.getFormerName().getTopicId())))
                         .map(live -> topics.get(live.name()))
                         .ifPresent(it -> it.addFormerNames(record.getFormerName()));
+            } else if (record.getPartition().hasHistory()) {
+                var partition = record.getPartition();
+                Optional.ofNullable(image.topics().topic(MetadataRecords.uuid(partition.getTopicId())))
+                        .map(live -> topics.get(live.name()))
+                        .ifPresent(it -> it.addHistoriesBuilder()
+                                .setPartition(partition.getPartitionId())
+                                .setHistory(partition.getHistory()));
             } else if (record.hasConfig() && !record.getConfig().getName().contains(".throttled.")) {
                 ConfigResource resource = ConfigResource.of(record.getConfig());
                 if (resource.type() == ConfigResource.Type.TOPIC) {

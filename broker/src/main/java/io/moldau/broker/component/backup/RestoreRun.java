@@ -84,11 +84,14 @@ public record RestoreRun(BackupContext context, RestoreRecord state) {
         }
         for (SavedTopic topic : importing ? cut.getTopicsList() : List.<SavedTopic>of()) {
             size = add(requests, size, topic.getPartitions() + topic.getConfigsCount() + topic.getFormerNamesCount());
-            requests.getLast()
-                    .addTopics(
-                            context.level().isAtLeast(MoldauVersion.LEVEL_11)
-                                    ? topic
-                                    : topic.toBuilder().clearFormerNames().build());
+            var atLevel = topic.toBuilder();
+            if (!context.level().isAtLeast(MoldauVersion.LEVEL_11)) {
+                atLevel.clearFormerNames();
+            }
+            if (!context.level().isAtLeast(MoldauVersion.LEVEL_14)) {
+                atLevel.clearHistories();
+            }
+            requests.getLast().addTopics(atLevel);
         }
         requests.getLast().setLast(true);
         return requests;

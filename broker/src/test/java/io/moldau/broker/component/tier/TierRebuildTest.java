@@ -222,7 +222,7 @@ class TierRebuildTest {
         Piece added = piece(0, 9000);
 
         TierManifest derived = new DerivedManifest(objects)
-                .of(PREFIX, new TierPointer(3, 0, 10, 9000, bytesOf(1), "m"), new PartitionHistory(9000, 1, 0));
+                .of(PREFIX, new TierPointer(3, 0, 10, 9000, bytesOf(1), "m"), PartitionHistory.addedAt(9000, 1));
 
         assertThat(Objects.requireNonNull(derived).pieces())
                 .extracting(Piece::name)

@@ -361,7 +361,8 @@ class CommittedOffsetsTest {
                         .toRecord(MetadataRecords.id(id), 1)
                         .toBuilder()
                         .setLeaderEpoch(9000)
-                        .setHistory(new PartitionHistory(9000, it.nowMs() + addedAfterMs, 0).toRecord())
+                        .setHistory(PartitionHistory.addedAt(9000, it.nowMs() + addedAfterMs)
+                                .toRecord())
                         .build())));
 
         assertThat(it.committed("t", 1)).isEqualTo(expected);

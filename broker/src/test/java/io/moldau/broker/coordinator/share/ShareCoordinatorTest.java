@@ -216,7 +216,7 @@ class ShareCoordinatorTest {
                         .setPartitionId(1)
                         .addReplicas(1)
                         .setLeaderEpoch(leaderEpoch)
-                        .setHistory(new PartitionHistory(leaderEpoch, 0, 0).toRecord())
+                        .setHistory(PartitionHistory.addedAt(leaderEpoch, 0).toRecord())
                         .build())))
                 .publish();
     }

@@ -151,7 +151,7 @@ public final class CreatePartitions {
                             .toBuilder()
                             .setLeaderEpoch(leaderEpoch);
             if (storesHistory && leaderEpoch > 0) {
-                record.setHistory(new PartitionHistory(leaderEpoch, nowMs, 0).toRecord());
+                record.setHistory(PartitionHistory.addedAt(leaderEpoch, nowMs).toRecord());
             }
             records.add(MetadataRecords.of(record.build()));
         }

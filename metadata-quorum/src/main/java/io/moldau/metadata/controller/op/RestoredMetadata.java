@@ -18,14 +18,17 @@ import io.moldau.metadata.record.ConfigRecord;
 import io.moldau.metadata.record.FormerNameRecord;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.metadata.record.PartitionHistoryRecord;
 import io.moldau.metadata.record.PartitionRecord;
 import io.moldau.metadata.record.ProducerIdsRecord;
 import io.moldau.metadata.record.RestoreRecord;
 import io.moldau.metadata.record.TopicRecord;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
@@ -120,13 +123,16 @@ final class RestoredMetadata {
         }
         int leaderEpoch = Math.addExact(topic.getLeaderEpoch(), LEADER_EPOCH_GAP + random.nextInt(LEADER_EPOCH_GAP));
         List<List<Integer>> placed = new StripedReplicaPlacer().place(topic.getPartitions(), replicas, brokers, random);
+        var histories = new HashMap<Integer, PartitionHistoryRecord>();
+        topic.getHistoriesList().forEach(it -> histories.put(it.getPartition(), it.getHistory()));
         for (int partition = 0; partition < placed.size(); partition++) {
-            records.add(MetadataRecords.of(Placement.newPartition(image.cluster(), placed.get(partition), partition)
+            var record = Placement.newPartition(image.cluster(), placed.get(partition), partition)
                     .toRecord(topic.getId(), partition)
                     .toBuilder()
                     .setLeader(PartitionRegistration.NO_LEADER)
-                    .setLeaderEpoch(leaderEpoch)
-                    .build()));
+                    .setLeaderEpoch(leaderEpoch);
+            Optional.ofNullable(histories.get(partition)).ifPresent(record::setHistory);
+            records.add(MetadataRecords.of(record.build()));
         }
     }
 

@@ -57,10 +57,14 @@ class PrunedAndUndeletedBackupIT {
             run("backup", "create", "-b", servers);
             producer.close(Duration.ZERO);
         }
-        try (var _ = start("restored")) {
+        try (var restored = start("restored")) {
             run("backup", "restore", "-b", servers);
 
             Await.until("the abort marker follows the record", WAIT, () -> stableOffset("orders-old") == 2);
+            var topics = restored.node().metadata().image().topics();
+            assertThat(topics.history(new io.moldau.common.TopicPartition("orders-old", 0))
+                            .renamedEpoch())
+                    .isPositive();
         }
     }
 
