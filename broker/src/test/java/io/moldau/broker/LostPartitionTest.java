@@ -121,6 +121,27 @@ class LostPartitionTest {
     }
 
     @Test
+    void itsOldLogIsSetAsideWhenItComesOutOfTheTrash() throws Exception {
+        addAPartitionAfterACopy(Map.of());
+        send("old 0");
+        try (Admin admin = admin()) {
+            admin.deleteTopics(List.of(LOST.topic())).all().get();
+        }
+        Await.until(
+                "the trash",
+                WAIT,
+                () -> !cluster.node(2).logDirs().trash().logs().isEmpty());
+        recoverWithout(2);
+
+        addPartition();
+        cluster.start();
+        awaitInSync();
+
+        Await.until("the old log is reported", WAIT, () -> cluster.hazards(2).count(Hazard.STRAY_LOGS) == 1);
+        assertThat(cluster.node(2).logDirs().logs()).allMatch(log -> log.logEndOffset() == 0);
+    }
+
+    @Test
     void aConsumerWithAnEpochOfTheOldOneSkipsNothingInTheTier() throws Exception {
         addAPartitionAfterACopy(Map.of("remote.storage.enable", "true", "local.retention.ms", "1"));
         stopAll();

@@ -117,9 +117,11 @@ public final class LeavingLogs {
 
     /// Sets aside the log of a replica that stays on this node. If its disk hangs, that may happen later or not at
     /// all, and the replica cannot be opened until then.
-    void replace(PartitionLog log, Consumer<TopicPartition> files) {
+    ///
+    /// @return false if the disk hangs
+    boolean replace(PartitionLog log, Consumer<TopicPartition> files) {
         TopicPartition partition = log.topicPartition();
-        var _ = runAndWait(List.of(partition), log, () -> files.accept(partition), () -> {});
+        return runAndWait(List.of(partition), log, () -> files.accept(partition), () -> {});
     }
 
     /// Throws what the action throws. One that has not begun when the wait ends is not run.

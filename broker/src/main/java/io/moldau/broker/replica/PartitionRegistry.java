@@ -368,6 +368,14 @@ public final class PartitionRegistry implements AutoCloseable {
                 return;
             }
             PartitionLog log = logs.getOrCreate(id, settings.log());
+            // One that comes out of the trash has escaped StrayLogs.
+            if (registration.history().isEpochOfLostPartition(log.electionEpoch())) {
+                if (!leaving.replace(log, logs::setAside)) {
+                    awaitDisk(id);
+                    return;
+                }
+                log = logs.getOrCreate(id, settings.log());
+            }
             settle(id, new HostedPartition.Online(new Partition(id, log, settings, services)));
         } catch (StorageException e) {
             LOG.error("No log for topic={} partition={} cause={}", id.topic(), id.partition(), e.getMessage());

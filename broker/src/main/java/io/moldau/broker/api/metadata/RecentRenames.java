@@ -64,7 +64,7 @@ public final class RecentRenames {
     /// gives one id two names, it fails and never updates its metadata again. Other clients get no topic that they
     /// did not request, because some fail on its error.
     static void addFormerNames(Set<String> names, MetadataImage image, long nowMs, Predicate<String> isVisible) {
-        var open = new ArrayDeque<>(names);
+        var open = new ArrayDeque<>(names.stream().filter(isVisible).toList());
         while (!open.isEmpty()) {
             if (image.topics().topic(open.remove()) instanceof TopicImage topic
                     && image.trash().formerNames().byId().get(topic.id()) instanceof Map<String, Long> former) {
