@@ -7,6 +7,7 @@ import io.moldau.common.Uuid;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.testing.Await;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,11 +38,7 @@ class RenamedTopicTest {
             String timestampType, MoldauVersion level, long timestamp, @TempDir Path data) throws Exception {
         try (var cluster = TestCluster.combined(data, 1).start();
                 var admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
-                var producer = new KafkaProducer<>(
-                        Map.<String, Object>of(
-                                "bootstrap.servers", cluster.bootstrapServers(), "metadata.max.age.ms", 100),
-                        new StringSerializer(),
-                        new StringSerializer())) {
+                var producer = producer(cluster, Map.of("metadata.max.age.ms", 100))) {
             if (level != MoldauVersion.LATEST) {
                 cluster.lowerLevel(level);
             }
@@ -73,10 +70,7 @@ class RenamedTopicTest {
     void aProducerThatHasMissedTheDeletionCanUseTheNewName(boolean reused, @TempDir Path data) throws Exception {
         try (var cluster = TestCluster.combined(data, 1).start();
                 var admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
-                var producer = new KafkaProducer<>(
-                        Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers()),
-                        new StringSerializer(),
-                        new StringSerializer())) {
+                var producer = producer(cluster, Map.of())) {
             producer.send(record("old", 1)).get();
             Uuid topicId = Objects.requireNonNull(
                             cluster.node(1).metadata().image().topics().topic("old"))
@@ -105,10 +99,7 @@ class RenamedTopicTest {
     void recordsForTheOldNameDoNotReachTheRenamedTopic(@TempDir Path data) throws Exception {
         try (var cluster = TestCluster.combined(data, 1).start();
                 var admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
-                var producer = new KafkaProducer<>(
-                        Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers()),
-                        new StringSerializer(),
-                        new StringSerializer())) {
+                var producer = producer(cluster, Map.of())) {
             producer.send(record("old", 1)).get();
             Uuid topicId = Objects.requireNonNull(
                             cluster.node(1).metadata().image().topics().topic("old"))
@@ -125,6 +116,40 @@ class RenamedTopicTest {
                     .isZero();
             assertThat(producer.send(record("new", 1)).get().offset()).isEqualTo(1);
         }
+    }
+
+    @Test
+    void aProducerWithoutIdempotenceRepeatsNoRecordOfAnotherTopic(@TempDir Path data) throws Exception {
+        try (var cluster = TestCluster.combined(data, 1).start();
+                var admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
+                var producer = producer(cluster, Map.of("acks", "1", "linger.ms", 60_000))) {
+            admin.createTopics(List.of(new NewTopic("old", 1, (short) 1))).all().get();
+            var _ = producer.send(record("other", 1));
+            producer.flush();
+            Uuid topicId = Objects.requireNonNull(
+                            cluster.node(1).metadata().image().topics().topic("old"))
+                    .id();
+            admin.deleteTopics(List.of("old")).all().get();
+            cluster.undelete(topicId, "new");
+            Await.until(
+                    "the new name",
+                    () -> cluster.node(1).metadata().image().topics().topic("new") != null);
+
+            var other = producer.send(record("other", 2));
+            var renamed = producer.send(record("new", 2));
+            producer.flush();
+
+            assertThat(other.get().offset()).isEqualTo(1);
+            assertThat(renamed.get().offset()).isZero();
+        }
+    }
+
+    /// Its requests outlast the test, so it gets past a connection only if the broker closes that.
+    private static KafkaProducer<String, String> producer(TestCluster cluster, Map<String, Object> settings) {
+        var all = new HashMap<>(settings);
+        all.put("bootstrap.servers", cluster.bootstrapServers());
+        all.put("request.timeout.ms", 3_600_000);
+        return new KafkaProducer<>(all, new StringSerializer(), new StringSerializer());
     }
 
     private static ProducerRecord<String, String> record(String topic, long timestamp) {

@@ -290,6 +290,15 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         closeIfDrained();
     }
 
+    /// Serves no further request, and closes after the responses to those that it has begun. Called by a handler.
+    void closeAfterResponses(String reason) {
+        if (state.acceptsRequests()) {
+            LOG.debug("Closing connection listener={} peer={}: {}", listenerName, client.address(), reason);
+            shared.metrics().connectionDropped(listenerName, Closed.HANDLER);
+            beginDraining();
+        }
+    }
+
     private void beginDraining() {
         pause();
         if (state.acceptsRequests()) {
@@ -578,6 +587,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         inBurst = false;
         if (!isClosed()) {
             flush();
+            closeIfDrained();
         }
     }
 

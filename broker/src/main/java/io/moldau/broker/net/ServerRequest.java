@@ -357,6 +357,11 @@ final class ServerRequest extends ResponseSequencer.Slot<ServerRequest> implemen
         complete();
     }
 
+    @Override
+    public void closeAfterResponse(String reason) {
+        connection.closeAfterResponses(reason);
+    }
+
     /// Ends the request without an answer, unless it has one: its body could not be read.
     void abandon() {
         if (STATE.compareAndSet(this, OPEN, ANSWERED)) {

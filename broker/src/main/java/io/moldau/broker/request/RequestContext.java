@@ -102,6 +102,10 @@ public interface RequestContext {
     /// Closes the connection, the only way left to tell the peer; the reason goes to the log.
     void disconnect(String reason);
 
+    /// The connection serves no later request, and closes once this one and those before have their responses. To
+    /// be called on [#executor], before the response.
+    default void closeAfterResponse(String reason) {}
+
     /// Runs on [#executor] if the connection goes away, or is about to, before this request is answered, so that a
     /// wait for it is given up; at once if it is gone already. At most one per request, set on [#executor].
     void whenDisconnected(Runnable giveUp);

@@ -57,7 +57,7 @@ public final class ProducerStates {
         }
         if (entry != null && fromClient && entry.producerEpoch == epoch) {
             int seen = entry.find(batch.baseSequence(), batch.lastSequence());
-            if (seen >= 0 && !isOfFormerName(entry, seen, rename)) {
+            if (seen >= 0 && !isOfFormerName(entry, seen, batch, rename)) {
                 long last = entry.lastOffset(seen);
                 return new SequenceCheck.Duplicate(last - entry.offsetDelta(seen), last, entry.timestamp(seen));
             }
@@ -187,12 +187,13 @@ public final class ProducerStates {
         }
         int last = entry.lastSequence();
         boolean inOrder = first == last + 1L
-                || (first == 0 && (last == Integer.MAX_VALUE || isOfFormerName(entry, entry.batchCount() - 1, rename)));
+                || (first == 0
+                        && (last == Integer.MAX_VALUE || isOfFormerName(entry, entry.batchCount() - 1, batch, rename)));
         return inOrder ? null : outOfOrder(batch, "the last sequence in the log is " + last);
     }
 
-    private static boolean isOfFormerName(ProducerEntry entry, int batch, Rename rename) {
-        return rename.follows(entry.lastOffset(batch), entry.timestamp(batch));
+    private static boolean isOfFormerName(ProducerEntry entry, int stored, RecordBatch sent, Rename rename) {
+        return rename.follows(entry.lastOffset(stored), entry.timestamp(stored), timeOf(sent));
     }
 
     private static SequenceCheck.Refused outOfOrder(RecordBatch batch, String reason) {

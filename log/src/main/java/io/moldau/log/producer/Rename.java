@@ -1,7 +1,5 @@
 package io.moldau.log.producer;
 
-import java.util.concurrent.TimeUnit;
-
 /// Where a log's topic got its current name. Clients count sequences by name, so they can start at 0 again there.
 ///
 /// @param offset the first one under that name, or the local log start if that is later
@@ -10,12 +8,11 @@ import java.util.concurrent.TimeUnit;
 public record Rename(long offset, long localStart, long deletedMs) {
     public static final Rename NONE = new Rename(0, 0, 0);
 
-    /// The default of `message.timestamp.after.max.ms`.
-    private static final long CLOCK_AHEAD_MS = TimeUnit.HOURS.toMillis(1);
-
-    /// Whether the batch was stored under a former name. In doubt it was: a retry is then stored twice, where the
-    /// other error would drop a new batch.
-    boolean follows(long lastOffset, long timestamp) {
-        return lastOffset < offset && (offset > localStart || timestamp <= deletedMs + CLOCK_AHEAD_MS);
+    /// Whether the stored batch has a former name. In doubt it has: a retry is then stored twice, where the other
+    /// error would drop a new batch. A timestamp after the deletion alone may be a producer's clock that is ahead.
+    ///
+    /// @param sentTimestamp of the batch that could be its retry
+    boolean follows(long lastOffset, long timestamp, long sentTimestamp) {
+        return lastOffset < offset && (offset > localStart || timestamp <= deletedMs || timestamp != sentTimestamp);
     }
 }

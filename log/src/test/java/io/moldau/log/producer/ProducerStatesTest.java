@@ -10,7 +10,6 @@ import io.moldau.wire.record.RecordBatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -78,10 +77,14 @@ class ProducerStatesTest {
     void theTimestampDecidesBelowTheLocalLogStart() {
         send(0, 0, 1);
 
-        rename = new Rename(1, 1, -TimeUnit.HOURS.toMillis(2));
-        assertThat(send(0, 0, 1)).as("long after the deletion").isEqualTo(new SequenceCheck.Duplicate(0, 0, 1000));
+        rename = new Rename(1, 1, 999);
+        assertThat(send(0, 0, 1)).as("after the deletion").isEqualTo(new SequenceCheck.Duplicate(0, 0, 1000));
 
-        rename = new Rename(1, 1, 0);
+        assertThat(rename.follows(0, 1000, 1001))
+                .as("a new batch of a producer whose clock is ahead")
+                .isTrue();
+
+        rename = new Rename(1, 1, 1000);
         assertThat(send(0, 0, 1)).isEqualTo(SequenceCheck.IN_ORDER);
     }
 

@@ -138,9 +138,6 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
         /// Why nothing is waited for any more; guarded by `waiting`.
         private @Nullable String ended;
 
-        /// Set before the loop over the partitions is decided.
-        private boolean mustReconnect;
-
         /// Owned by the event loop.
         private long transactionalProducer = RecordBatch.NO_PRODUCER_ID;
 
@@ -333,8 +330,9 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
                 String name =
                         context.apiVersion() >= TOPIC_ID_VERSION ? partitions.topicName(topic.topicId()) : topic.name();
                 if (mayMeanFormerName(topic)) {
-                    mustReconnect = true;
-                    throw new ApiException(Errors.UNKNOWN_TOPIC_ID);
+                    String reason = "the topic was undeleted under another name; reconnect and retry";
+                    context.closeAfterResponse(reason);
+                    throw new ApiException(Errors.UNKNOWN_TOPIC_ID, reason);
                 }
                 return partitions.online(new TopicPartition(name, data.index()));
             } catch (ApiException e) {
@@ -581,10 +579,6 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
             }
             if (request.acks() == ACKS_NONE) {
                 answerNothing();
-                return;
-            }
-            if (mustReconnect) {
-                context.disconnect("Produce by id to a topic that was undeleted under another name");
                 return;
             }
             partitions.produceLatency().responded(context.receivedNanos());
