@@ -148,7 +148,7 @@ class RecoveredMetadataTest {
     }
 
     @Test
-    void aPartitionOfAnOfflineTopicStartsAtTheHighestEpochOfTheCluster() {
+    void anAddedPartitionStartsAtTheHighestEpochOfTheCluster() {
         Id other = MetadataRecords.id(new Uuid(8, 8));
         image = apply(
                 TestImages.withBrokers(3),
@@ -158,9 +158,7 @@ class RecoveredMetadataTest {
                         .setLeaderEpoch(65_536)
                         .build()),
                 topic("orders", other),
-                MetadataRecords.of(soleReplica(other).getPartition().toBuilder()
-                        .setLeader(-1)
-                        .build()));
+                soleReplica(other));
 
         MetadataImage added = TestImages.apply(image, planPartition("orders").records());
 

@@ -7,6 +7,7 @@ import io.moldau.metadata.controller.ControllerResult;
 import io.moldau.metadata.controller.ControllerSettings;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
+import io.moldau.metadata.image.TrashedTopic;
 import io.moldau.metadata.partition.EpochGenerations;
 import io.moldau.metadata.partition.PartitionHistory;
 import io.moldau.metadata.partition.PartitionRegistration;
@@ -59,6 +60,11 @@ public final class CreatePartitions {
     public ControllerResult<CreatePartitionsResponseData> plan(
             MetadataImage image, CreatePartitionsRequestData request, MutationQuota quota, long nowMs) {
         Set<String> duplicates = Duplicates.of(request.topics(), CreatePartitionsTopic::name);
+        // All topics count: `metadata accept` skips only the epochs of the brokers that had the lost metadata.
+        var topics = Stream.concat(
+                image.topics().topics().stream(),
+                image.trash().topics().stream().map(TrashedTopic::topic));
+        var history = PartitionHistory.addedAt(firstLeaderEpoch(topics), nowMs);
         var answered = new HashSet<String>();
         var results = new ArrayList<CreatePartitionsTopicResult>();
         var records = new ArrayList<MetadataRecord>();
@@ -73,7 +79,7 @@ public final class CreatePartitions {
             }
             try {
                 var own = new ArrayList<MetadataRecord>();
-                create(image, topic, own, quota, nowMs);
+                create(image, topic, own, quota, history);
                 if (records.size() + own.size() > CreateTopics.MAX_PARTITIONS) {
                     throw new ApiException(
                             Errors.POLICY_VIOLATION,
@@ -94,7 +100,7 @@ public final class CreatePartitions {
             CreatePartitionsTopic request,
             List<MetadataRecord> records,
             MutationQuota quota,
-            long nowMs) {
+            PartitionHistory history) {
         @Nullable TopicImage topic = image.topics().topic(request.name());
         if (topic == null) {
             throw new ApiException(Errors.UNKNOWN_TOPIC_OR_PARTITION);
@@ -119,8 +125,8 @@ public final class CreatePartitions {
                             + " is stored, so most of them would lose their state. To spread the load, reassign the"
                             + " partitions.");
         }
-        int leaderEpoch = firstLeaderEpoch(image, topic);
         boolean storesHistory = image.features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_14);
+        int leaderEpoch = storesHistory ? history.firstEpoch() : firstLeaderEpoch(Stream.of(topic));
         for (String offsets : OFFSET_TOPICS) {
             if (!storesHistory
                     && (leaderEpoch > 0 || image.isRecoveryUnfinished())
@@ -151,19 +157,16 @@ public final class CreatePartitions {
                             .toBuilder()
                             .setLeaderEpoch(leaderEpoch);
             if (storesHistory && leaderEpoch > 0) {
-                record.setHistory(PartitionHistory.addedAt(leaderEpoch, nowMs).toRecord());
+                record.setHistory(history.toRecord());
             }
             records.add(MetadataRecords.of(record.build()));
         }
     }
 
     /// If older metadata was brought back, the partition may have existed before. Its old logs, and what clients
-    /// remember of it, must then be of earlier epochs, so it starts where the topic's other partitions are.
-    private static int firstLeaderEpoch(MetadataImage image, TopicImage topic) {
-        // The epochs of a topic do not skip until one of its brokers has accepted the older metadata.
-        boolean isOffline = topic.partitions().values().stream().noneMatch(PartitionRegistration::hasLeader);
-        int highest = (isOffline ? image.topics().topics().stream() : Stream.of(topic))
-                .flatMap(it -> it.partitions().values().stream())
+    /// remember of it, must then be of earlier epochs, so it starts where these topics' partitions are.
+    private static int firstLeaderEpoch(Stream<TopicImage> topics) {
+        int highest = topics.flatMap(it -> it.partitions().values().stream())
                 .mapToInt(PartitionRegistration::leaderEpoch)
                 .max()
                 .orElse(0);
