@@ -42,24 +42,16 @@ final class OffsetFetches {
         this.image = image;
     }
 
-    /// Consumers request stable offsets. Other requests, as from monitoring, get what is committed now.
+    /// Consumers request stable offsets and resume from them. With those of a coordinator that has been replaced
+    /// they would repeat committed transactions or skip records, so these wait for a leadership check. Other
+    /// requests, as from monitoring, get what is committed now and write nothing.
     CoordinatorResult serve(
             OffsetFetchRequestGroup request, boolean requireStable, Reply<OffsetFetchResponseGroup> reply) {
-        var committed = fetch(request, true, requireStable);
-        // A successor may have the missing offset, and a reset to the log end would skip records. An outdated offset
-        // only repeats some, which is no reason to wait for a follower that hangs.
-        if (requireStable && lacksAnOffset(committed)) {
-            return leadership.confirm(new Confirmed(request, reply));
-        }
         return requireStable
-                ? stable(request, committed, reply)
-                : new CoordinatorResult.Builder().answer(reply, committed).build();
-    }
-
-    private static boolean lacksAnOffset(OffsetFetchResponseGroup response) {
-        return response.topics().stream()
-                .flatMap(topic -> topic.partitions().stream())
-                .anyMatch(it -> it.committedOffset() == INVALID_OFFSET && it.errorCode() == Errors.NONE.code());
+                ? leadership.confirm(new Confirmed(request, reply))
+                : new CoordinatorResult.Builder()
+                        .answer(reply, fetch(request, false))
+                        .build();
     }
 
     private final class Confirmed implements Completion {
@@ -73,7 +65,9 @@ final class OffsetFetches {
 
         @Override
         public CoordinatorResult onCommitted(long nowMs) {
-            return stable(request, fetch(request, true, true), reply);
+            return new CoordinatorResult.Builder()
+                    .then(Completion.answer(reply, fetch(request, true), error -> failed(request.groupId(), error)))
+                    .build();
         }
 
         @Override
@@ -87,29 +81,16 @@ final class OffsetFetches {
         }
     }
 
-    /// Waits for the shard's uncommitted records only if they change the response.
-    private CoordinatorResult stable(
-            OffsetFetchRequestGroup request,
-            OffsetFetchResponseGroup committed,
-            Reply<OffsetFetchResponseGroup> reply) {
-        var latest = fetch(request, false, true);
-        var out = new CoordinatorResult.Builder();
-        return (latest.equals(committed)
-                        ? out.answer(reply, committed)
-                        : out.then(Completion.answer(reply, latest, error -> failed(request.groupId(), error))))
-                .build();
-    }
-
     private static OffsetFetchResponseGroup failed(String groupId, Errors error) {
         return new OffsetFetchResponseGroup()
                 .setGroupId(groupId)
                 .setErrorCode(ClassicGroups.storeError(error).code());
     }
 
-    /// @param committedOnly whether to show the committed state, or else the latest
-    /// @param requireStable whether partitions with an open transaction get UNSTABLE_OFFSET_COMMIT
-    private OffsetFetchResponseGroup fetch(
-            OffsetFetchRequestGroup request, boolean committedOnly, boolean requireStable) {
+    /// @param requireStable whether to show the latest state, for which the caller waits until it is committed.
+    ///     Partitions with an open transaction then get UNSTABLE_OFFSET_COMMIT
+    private OffsetFetchResponseGroup fetch(OffsetFetchRequestGroup request, boolean requireStable) {
+        boolean committedOnly = !requireStable;
         var response = new OffsetFetchResponseGroup().setGroupId(request.groupId());
         var group = committedOnly ? groups.map().committed(request.groupId()) : groups.find(request.groupId());
         var ofGroup = group == null || group.isDead() ? null : offsets.ofGroup(request.groupId());

@@ -80,30 +80,22 @@ class CommittedOffsetsTest {
     }
 
     @Test
-    void aReplacedCoordinatorDoesNotReportAnOffsetAsMissing() {
+    void aReplacedCoordinatorReturnsNoStableOffsets() {
         it.commitError("", -1);
 
         it.refuseNextWrite(Errors.NOT_LEADER_OR_FOLLOWER);
-        assertThat(it.fetch(true, "t", 0, 1).get().errorCode()).isEqualTo(Errors.NOT_COORDINATOR.code());
+        assertThat(it.fetch(true, "t", 0).get().errorCode()).isEqualTo(Errors.NOT_COORDINATOR.code());
 
         // Its followers fetch from the successor.
         it.holdCommits();
-        assertThat(it.fetch(true, "t", 0, 1).isThere()).isFalse();
-    }
-
-    @Test
-    void consumersWithOffsetsStartWhileALeadershipCheckHangs() {
-        it.commitError("", -1);
-        it.holdCommits();
-        it.fetch(true, "t", 1);
-
-        assertThat(it.fetch(true, "t", 0).isThere()).isTrue();
-        assertThat(it.fetch(false, "t", 1).isThere()).as("monitoring").isTrue();
+        assertThat(it.fetch(true, "t", 0).isThere()).as("an outdated offset").isFalse();
+        assertThat(it.fetch(true, "t", 1).isThere()).as("a missing one").isFalse();
+        assertThat(it.fetch(false, "t", 0).isThere()).as("monitoring").isTrue();
     }
 
     @ParameterizedTest
     @CsvSource({"NOT_ENOUGH_REPLICAS", "KAFKA_STORAGE_ERROR"})
-    void aCoordinatorThatLacksReplicasOrDiskSpaceReportsAnOffsetAsMissing(Errors error) {
+    void aCoordinatorThatLacksReplicasOrDiskSpaceStillReturnsStableOffsets(Errors error) {
         it.refuseNextWrite(error);
 
         var topic = it.fetch(true, "t", 0).get().topics().getFirst();

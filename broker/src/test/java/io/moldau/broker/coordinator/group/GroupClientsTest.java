@@ -311,10 +311,11 @@ class GroupClientsTest {
                     for (var record : consumer.poll(Duration.ofMillis(100))) {
                         var key = ByteBuffer.wrap(record.key());
                         if (record.value() == null) {
-                            // The leadership check of the member's first OffsetFetch.
+                            // The leadership check of the member's OffsetFetch.
                             assertThat(serde.deserialize(key, null).toString()).contains("group='', topic=''");
                         } else {
-                            records.add(serde.deserialize(key, ByteBuffer.wrap(record.value())).toString());
+                            records.add(serde.deserialize(key, ByteBuffer.wrap(record.value()))
+                                    .toString());
                         }
                     }
                 }
