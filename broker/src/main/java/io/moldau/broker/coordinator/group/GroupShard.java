@@ -333,9 +333,22 @@ public final class GroupShard implements CoordinatorShard {
         return out.build();
     }
 
+    /// Stable offsets are read from the latest state and answered once that is committed; others are whatever is
+    /// committed now.
     CoordinatorResult fetchOffsets(
             OffsetFetchRequestGroup request, boolean requireStable, Reply<OffsetFetchResponseGroup> reply) {
-        return fetches.serve(request, requireStable, reply);
+        var response = fetches.fetch(request, !requireStable, requireStable);
+        if (!requireStable) {
+            return new CoordinatorResult.Builder().answer(reply, response).build();
+        }
+        return new CoordinatorResult.Builder()
+                .then(Completion.answer(
+                        reply,
+                        response,
+                        error -> new OffsetFetchResponseGroup()
+                                .setGroupId(request.groupId())
+                                .setErrorCode(ClassicGroups.storeError(error).code())))
+                .build();
     }
 
     CoordinatorResult deleteOffsets(OffsetDeleteRequestData request, Reply<OffsetDeleteResponseData> reply) {

@@ -1,9 +1,5 @@
 package io.moldau.broker.coordinator.group;
 
-import io.moldau.broker.coordinator.runtime.Completion;
-import io.moldau.broker.coordinator.runtime.CoordinatorResult;
-import io.moldau.broker.coordinator.runtime.LeadershipChecks;
-import io.moldau.broker.coordinator.runtime.Reply;
 import io.moldau.broker.coordinator.runtime.TimelineMap;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
@@ -31,10 +27,6 @@ final class OffsetFetches {
     private final GroupTable groups;
     private final Supplier<MetadataImage> image;
 
-    /// No topic has an empty name.
-    private final LeadershipChecks leadership =
-            new LeadershipChecks(GroupRecords.offsetTombstone("", new TopicPartition("", 0)));
-
     OffsetFetches(CommittedOffsets offsets, OrphanedOffsets orphans, GroupTable groups, Supplier<MetadataImage> image) {
         this.offsets = offsets;
         this.orphans = orphans;
@@ -42,55 +34,10 @@ final class OffsetFetches {
         this.image = image;
     }
 
-    /// Consumers request stable offsets and resume from them. With those of a coordinator that has been replaced
-    /// they would repeat committed transactions or skip records, so these wait for a leadership check. Other
-    /// requests, as from monitoring, get what is committed now and write nothing.
-    CoordinatorResult serve(
-            OffsetFetchRequestGroup request, boolean requireStable, Reply<OffsetFetchResponseGroup> reply) {
-        return requireStable
-                ? leadership.confirm(new Confirmed(request, reply))
-                : new CoordinatorResult.Builder()
-                        .answer(reply, fetch(request, false))
-                        .build();
-    }
-
-    private final class Confirmed implements Completion {
-        private final OffsetFetchRequestGroup request;
-        private final Reply<OffsetFetchResponseGroup> reply;
-
-        Confirmed(OffsetFetchRequestGroup request, Reply<OffsetFetchResponseGroup> reply) {
-            this.request = request;
-            this.reply = reply;
-        }
-
-        @Override
-        public CoordinatorResult onCommitted(long nowMs) {
-            return new CoordinatorResult.Builder()
-                    .then(Completion.answer(reply, fetch(request, true), error -> failed(request.groupId(), error)))
-                    .build();
-        }
-
-        @Override
-        public CoordinatorResult onFailed(Errors error, long nowMs) {
-            // Too few replicas or a full disk can last long, and would keep consumers from starting.
-            return error == Errors.NOT_ENOUGH_REPLICAS || error == Errors.KAFKA_STORAGE_ERROR
-                    ? onCommitted(nowMs)
-                    : new CoordinatorResult.Builder()
-                            .answer(reply, failed(request.groupId(), error))
-                            .build();
-        }
-    }
-
-    private static OffsetFetchResponseGroup failed(String groupId, Errors error) {
-        return new OffsetFetchResponseGroup()
-                .setGroupId(groupId)
-                .setErrorCode(ClassicGroups.storeError(error).code());
-    }
-
-    /// @param requireStable whether to show the latest state, for which the caller waits until it is committed.
-    ///     Partitions with an open transaction then get UNSTABLE_OFFSET_COMMIT
-    private OffsetFetchResponseGroup fetch(OffsetFetchRequestGroup request, boolean requireStable) {
-        boolean committedOnly = !requireStable;
+    /// @param committedOnly whether to show the committed state; else the latest, of which the caller then waits
+    ///     until it is committed
+    /// @param requireStable whether partitions with an open transaction get UNSTABLE_OFFSET_COMMIT
+    OffsetFetchResponseGroup fetch(OffsetFetchRequestGroup request, boolean committedOnly, boolean requireStable) {
         var response = new OffsetFetchResponseGroup().setGroupId(request.groupId());
         var group = committedOnly ? groups.map().committed(request.groupId()) : groups.find(request.groupId());
         var ofGroup = group == null || group.isDead() ? null : offsets.ofGroup(request.groupId());

@@ -80,30 +80,6 @@ class CommittedOffsetsTest {
     }
 
     @Test
-    void aReplacedCoordinatorReturnsNoStableOffsets() {
-        it.commitError("", -1);
-
-        it.refuseNextWrite(Errors.NOT_LEADER_OR_FOLLOWER);
-        assertThat(it.fetch(true, "t", 0).get().errorCode()).isEqualTo(Errors.NOT_COORDINATOR.code());
-
-        // Its followers fetch from the successor.
-        it.holdCommits();
-        assertThat(it.fetch(true, "t", 0).isThere()).as("an outdated offset").isFalse();
-        assertThat(it.fetch(true, "t", 1).isThere()).as("a missing one").isFalse();
-        assertThat(it.fetch(false, "t", 0).isThere()).as("monitoring").isTrue();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"NOT_ENOUGH_REPLICAS", "KAFKA_STORAGE_ERROR"})
-    void aCoordinatorThatLacksReplicasOrDiskSpaceStillReturnsStableOffsets(Errors error) {
-        it.refuseNextWrite(error);
-
-        var topic = it.fetch(true, "t", 0).get().topics().getFirst();
-
-        assertThat(topic.partitions().getFirst().committedOffset()).isEqualTo(-1);
-    }
-
-    @Test
     void aRefusedWriteLeavesTheOffsetAsItWas() {
         it.commitError("", -1);
         it.refuseNextWrite(Errors.NOT_ENOUGH_REPLICAS);

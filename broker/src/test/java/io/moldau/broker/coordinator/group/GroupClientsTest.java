@@ -308,16 +308,10 @@ class GroupClientsTest {
                 consumer.assign(partitions);
                 // Founded, first generation, commit, left.
                 while (records.size() < 4) {
-                    for (var record : consumer.poll(Duration.ofMillis(100))) {
-                        var key = ByteBuffer.wrap(record.key());
-                        if (record.value() == null) {
-                            // The leadership check of the member's OffsetFetch.
-                            assertThat(serde.deserialize(key, null).toString()).contains("group='', topic=''");
-                        } else {
-                            records.add(serde.deserialize(key, ByteBuffer.wrap(record.value()))
-                                    .toString());
-                        }
-                    }
+                    consumer.poll(Duration.ofMillis(100))
+                            .forEach(record -> records.add(
+                                    serde.deserialize(ByteBuffer.wrap(record.key()), ByteBuffer.wrap(record.value()))
+                                            .toString()));
                 }
             }
             assertThat(records.get(1)).contains("protocol='range'").contains("generation=1");

@@ -104,7 +104,7 @@ final class GroupCatalog {
             counter("moldau_coordinator_records_total", "Records the coordinators wrote.");
     static final MetricDefinition LEADERSHIP_CHECKS = counter(
             "moldau_coordinator_leadership_checks_total",
-            "Tombstones the coordinators wrote to confirm their leadership.");
+            "Tombstones the transaction coordinators wrote to confirm their leadership.");
     static final MetricDefinition COORDINATOR_FAILURES = counter(
             "moldau_coordinator_failed_operations_total", "Operations whose batch could not be written.", "error");
     static final MetricDefinition COORDINATOR_COMMIT_SECONDS = histogram(
