@@ -1,7 +1,7 @@
 package io.moldau.broker.api.data;
 
 import io.moldau.broker.api.data.ProduceValidation.Verdict;
-import io.moldau.broker.api.metadata.RecentRenames;
+import io.moldau.broker.api.metadata.RenamedTopics;
 import io.moldau.broker.delayed.Deadlines.Deadline;
 import io.moldau.broker.replica.AppendCallback;
 import io.moldau.broker.replica.AppendTerms;
@@ -20,7 +20,6 @@ import io.moldau.common.acl.ResourceType;
 import io.moldau.log.AppendOutcome;
 import io.moldau.log.MemoryGate;
 import io.moldau.log.append.Rejection;
-import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.wire.message.ProduceRequestData;
@@ -329,11 +328,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
             try {
                 String name =
                         context.apiVersion() >= TOPIC_ID_VERSION ? partitions.topicName(topic.topicId()) : topic.name();
-                if (mayMeanFormerName(topic)) {
-                    String reason = "the topic was undeleted under another name; reconnect and retry";
-                    context.closeAfterResponse(reason);
-                    throw new ApiException(Errors.UNKNOWN_TOPIC_ID, reason);
-                }
+                refuseIdOfRenamedTopic(topic);
                 return partitions.online(new TopicPartition(name, data.index()));
             } catch (ApiException e) {
                 if (data.records() instanceof BufferRecords records) {
@@ -343,16 +338,20 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
             }
         }
 
-        /// Its records would reach another topic than it means, and its sequences there would pass for those of the
-        /// new name. On a new connection it names the topic. With acks=0 it would not send the records again.
-        private boolean mayMeanFormerName(TopicProduceData topic) {
-            MetadataImage image = partitions.image();
-            return context.apiVersion() >= TOPIC_ID_VERSION
-                    && !image.trash().formerNames().isEmpty()
+        /// The producer may mean the former name. Its records would then reach the wrong topic, and its sequences
+        /// would pass for those of the new name. With acks=0 it would not send them again.
+        private void refuseIdOfRenamedTopic(TopicProduceData topic) {
+            if (context.apiVersion() >= TOPIC_ID_VERSION
                     && request.acks() != ACKS_NONE
-                    && context.wasOfferedTopicIds()
-                    && RecentRenames.include(
-                            topic.topicId(), image, partitions.time().milliseconds());
+                    && RenamedTopics.include(topic.topicId(), partitions.image())) {
+                String reason = "the topic was undeleted under another name, and takes Produce only up to version 12."
+                        + " Restart the producer if it does not reconnect by itself";
+                // One that has kept the versions of an earlier connection would gain nothing from another.
+                if (context.wasOfferedTopicIds()) {
+                    context.closeAfterResponse(reason);
+                }
+                throw new ApiException(Errors.UNKNOWN_TOPIC_ID, reason);
+            }
         }
 
         /// The first batch of a transaction in the partition waits for the transaction coordinator.

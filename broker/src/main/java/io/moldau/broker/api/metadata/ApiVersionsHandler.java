@@ -7,7 +7,6 @@ import io.moldau.broker.request.RequestHandler;
 import io.moldau.broker.sasl.LoginState;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
-import io.moldau.common.time.Time;
 import io.moldau.metadata.image.FeaturesImage;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.VersionRange;
@@ -39,21 +38,18 @@ public final class ApiVersionsHandler implements RequestHandler<ApiVersionsReque
     private final MetadataCache cache;
     private final Map<String, VersionRange> supportedFeatures;
     private final Supplier<List<ApiKey>> served;
-    private final Time time;
-    private final RecentRenames renames = new RecentRenames();
+    private final RenamedTopics renames = new RenamedTopics();
 
     /// @param served the APIs this listener has handlers for
     public ApiVersionsHandler(
             int localId,
             MetadataCache cache,
             Map<String, VersionRange> supportedFeatures,
-            Supplier<List<ApiKey>> served,
-            Time time) {
+            Supplier<List<ApiKey>> served) {
         this.localId = localId;
         this.cache = cache;
         this.supportedFeatures = Map.copyOf(supportedFeatures);
         this.served = served;
-        this.time = time;
     }
 
     @Override
@@ -65,7 +61,7 @@ public final class ApiVersionsHandler implements RequestHandler<ApiVersionsReque
         }
         ApiVersionsResponseData answer = answer(context.apiVersion(), request);
         // A topic id does not show whether the producer means the topic's former name.
-        boolean offersTopicIds = !renames.exist(cache.image(), time.milliseconds());
+        boolean offersTopicIds = !renames.exist(cache.image());
         for (ApiVersion api : answer.apiKeys()) {
             if (api.apiKey() == ApiKey.PRODUCE.id()) {
                 api.setMaxVersion(offersTopicIds ? api.maxVersion() : LAST_PRODUCE_BY_NAME);

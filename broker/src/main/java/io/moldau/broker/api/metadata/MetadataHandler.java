@@ -121,8 +121,8 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
         // Producers always allow the creation. Admin clients never do, and would report the other name's errors.
         if (request.allowAutoTopicCreation()
                 && !image.trash().formerNames().isEmpty()
-                && context.software().name().equals(RecentRenames.JAVA_CLIENT)) {
-            RecentRenames.addFormerNames(
+                && context.software().name().equals(RenamedTopics.JAVA_CLIENT)) {
+            RenamedTopics.addFormerNames(
                     names,
                     image,
                     time.milliseconds(),

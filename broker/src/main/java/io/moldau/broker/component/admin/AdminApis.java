@@ -31,7 +31,6 @@ import io.moldau.broker.request.RequestRouter;
 import io.moldau.broker.settings.BrokerSettings;
 import io.moldau.common.acl.AclOperation;
 import io.moldau.common.hazard.Hazards;
-import io.moldau.common.time.Time;
 import io.moldau.wire.message.AddRaftVoterRequestData;
 import io.moldau.wire.message.AlterClientQuotasRequestData;
 import io.moldau.wire.message.AlterConfigsRequestData;
@@ -79,7 +78,6 @@ public final class AdminApis {
     private final ConfigResolver resolver;
     private final LogLevels levels;
     private final Hazards hazards;
-    private final Time time;
     private final @Nullable String tokenSecret;
     private final int defaultReplicas;
 
@@ -91,7 +89,6 @@ public final class AdminApis {
 
     public AdminApis(NodeContext node, LogLevels levels) {
         this.hazards = node.hazards();
-        this.time = node.time();
         this.localId = node.nodeId();
         this.cache = node.cache();
         this.resolver = node.resolver();
@@ -228,7 +225,7 @@ public final class AdminApis {
         routes.on(
                 ApiKey.API_VERSIONS,
                 ApiVersionsRequestData.class,
-                new ApiVersionsHandler(localId, cache, BrokerSettings.FEATURES, served::get, time));
+                new ApiVersionsHandler(localId, cache, BrokerSettings.FEATURES, served::get));
         RequestRouter router = routes.build();
         served.set(router.apis());
         return router;

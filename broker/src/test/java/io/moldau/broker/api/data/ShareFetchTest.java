@@ -473,6 +473,8 @@ class ShareFetchTest {
     @Test
     void aMissingStateIsReportedAfterAPauseSoThatConsumersDoNotSpin() {
         node.shareState.fail(Errors.INVALID_REQUEST);
+        // The first request alone can take longer than the pause.
+        call(request("a", 0).setGroupId("h").setMaxWaitMs(60_000));
         long began = System.nanoTime();
 
         var response = only(call(request("a", 0).setMaxWaitMs(60_000)));

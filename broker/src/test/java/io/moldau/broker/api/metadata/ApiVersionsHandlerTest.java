@@ -6,7 +6,6 @@ import io.moldau.broker.api.Call;
 import io.moldau.broker.api.TestMetadata;
 import io.moldau.common.Errors;
 import io.moldau.metadata.image.VersionRange;
-import io.moldau.testing.MockTime;
 import io.moldau.wire.message.ApiVersionsRequestData;
 import io.moldau.wire.message.ApiVersionsResponseData;
 import io.moldau.wire.message.ApiVersionsResponseData.ApiVersion;
@@ -28,8 +27,7 @@ class ApiVersionsHandlerTest {
             Map.of(
                     "metadata.version", new VersionRange((short) 33, (short) 33),
                     "from.zero", new VersionRange((short) 0, (short) 1)),
-            () -> SERVED,
-            new MockTime());
+            () -> SERVED);
 
     private ApiVersionsResponseData ask(int version, ApiVersionsRequestData request) {
         return Call.answer(handler, ApiKey.API_VERSIONS, version, request, ApiVersionsResponseData.class);
