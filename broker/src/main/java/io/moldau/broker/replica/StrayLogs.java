@@ -44,7 +44,7 @@ public final class StrayLogs implements MetadataPublisher {
     private boolean looked;
     private Set<TopicPartition> unlooked = Set.of();
 
-    /// The logs of partitions that older metadata has taken back. One that is added again is another.
+    /// Those of them whose partition the metadata has lacked. One that is added again meanwhile is another.
     private final Set<TopicPartition> lost = new HashSet<>();
 
     /// For a node that cannot tell whether the metadata is newer than its logs.
@@ -151,14 +151,7 @@ public final class StrayLogs implements MetadataPublisher {
     private List<PartitionLog> strays(MetadataImage image, Predicate<TopicPartition> among) {
         var strays = new ArrayList<PartitionLog>();
         for (PartitionLog log : logs.logs()) {
-            if (!among.test(log.topicPartition())) {
-                continue;
-            }
-            if (image.liveOrTrashed(log.topicId(), log.topicPartition().partition()) instanceof PartitionRegistration it
-                    && it.history().isEpochOfLostPartition(log.electionEpoch())) {
-                lost.add(log.topicPartition());
-            }
-            if (lost.contains(log.topicPartition()) || isStray(log, image)) {
+            if (among.test(log.topicPartition()) && (lost.contains(log.topicPartition()) || isStray(log, image))) {
                 strays.add(log);
             }
         }
