@@ -368,7 +368,7 @@ public final class PartitionRegistry implements AutoCloseable {
                 return;
             }
             PartitionLog log = logs.getOrCreate(id, settings.log());
-            // One that comes out of the trash has escaped StrayLogs.
+            // A broker that was down has missed that the partition was lost before it was added again.
             if (registration.history().isEpochOfLostPartition(log.electionEpoch())) {
                 if (!leaving.replace(log, logs::setAside)) {
                     awaitDisk(id);

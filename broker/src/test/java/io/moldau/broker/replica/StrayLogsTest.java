@@ -1,7 +1,9 @@
 package io.moldau.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.common.ApiException;
 import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
@@ -11,6 +13,7 @@ import io.moldau.log.LogMetrics;
 import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.dir.LogDirs;
 import io.moldau.log.dir.LogDirsConfig;
+import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataImage;
@@ -100,6 +103,25 @@ class StrayLogsTest {
                 .filter(name -> storage.isDirectory(DATA.resolve(name)))
                 .sorted()
                 .toList();
+    }
+
+    @Test
+    void aLogThatCannotBeOpenedDoesNotFailThePublisher() throws IOException {
+        write(kept, "kept");
+        storage.killProcess();
+        try (var segment =
+                storage.open(DATA.resolve("kept-0/00000000000000000000.log"), LogStorage.Access.READ_WRITE)) {
+            segment.truncate(10);
+        }
+        logs = open();
+        var delta = new MetadataDelta(MetadataImage.EMPTY);
+        topic(delta, kept, "kept", 1);
+
+        publish(new StrayLogs(1, logs), delta);
+
+        assertThat(directories()).contains("kept-0");
+        assertThatThrownBy(Objects.requireNonNull(logs.get(new TopicPartition("kept", 0)))::view)
+                .isInstanceOf(ApiException.class);
     }
 
     @Test
