@@ -370,6 +370,11 @@ public final class PartitionRegistry implements AutoCloseable {
             PartitionLog log = logs.getOrCreate(id, settings.log());
             // A broker that was down has missed that the partition was lost before it was added again.
             if (registration.history().isEpochOfLostPartition(log.electionEpoch())) {
+                LOG.warn(
+                        "Setting aside the log of a lost partition partition={} lastEpoch={} firstEpoch={}",
+                        id.topicPartition(),
+                        log.electionEpoch(),
+                        registration.history().firstEpoch());
                 if (!leaving.replace(log, logs::setAside)) {
                     awaitDisk(id);
                     return;
