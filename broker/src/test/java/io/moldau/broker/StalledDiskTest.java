@@ -6,6 +6,7 @@ import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.log.PartitionLog;
+import io.moldau.log.dir.LogDirState;
 import io.moldau.log.dir.TrashNames;
 import io.moldau.log.storage.LogFile;
 import io.moldau.log.storage.LogStorage;
@@ -14,6 +15,7 @@ import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.testing.Await;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
+import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -70,6 +72,7 @@ class StalledDiskTest {
     private volatile String hangingCall = "write";
     private volatile String hangingSuffix = "";
     private volatile String hangingThread = "";
+    private volatile boolean otherDiskFails;
     private final AtomicLong scrubReads = new AtomicLong();
     private String placement = "count";
     private long scrubIntervalMs = TimeUnit.DAYS.toMillis(7);
@@ -206,6 +209,41 @@ class StalledDiskTest {
             } finally {
                 gate.countDown();
             }
+        }
+    }
+
+    @Test
+    void aFailureThatTheHungDiskCannotRecordHoldsUpOnlyNewReplicas() throws Exception {
+        try (var cluster = start();
+                var admin = Admin.create(Map.of("bootstrap.servers", cluster.address(1, "PLAINTEXT")));
+                var toFailed = producer(cluster);
+                var producer = producer(cluster)) {
+            send(producer, "alone", 0).get(1, TimeUnit.MINUTES);
+            hangingSuffix = "moldau-run-witness";
+            gate = new CountDownLatch(1);
+            try {
+                otherDiskFails = true;
+                var _ = send(toFailed, "led", 1);
+                Await.until(
+                        "the failure",
+                        () -> cluster.node(2).logDirs().directories().getLast() instanceof LogDirState.Offline);
+                for (String topic : List.of("new", "next")) {
+                    admin.createTopics(List.of(new NewTopic(topic, Map.of(0, List.of(2)))))
+                            .all()
+                            .get();
+                    Await.until(
+                            "broker 2 has the metadata of " + topic,
+                            () -> cluster.node(2).metadata().image().topics().topic(topic) != null);
+                }
+                assertThat(cluster.node(2).logDirs().get(new TopicPartition("new", 0)))
+                        .as("a log before the failure is recorded")
+                        .isNull();
+            } finally {
+                gate.countDown();
+            }
+
+            assertThat(send(producer, "new", 0).get(1, TimeUnit.MINUTES).offset())
+                    .isZero();
         }
     }
 
@@ -670,6 +708,12 @@ class StalledDiskTest {
                     && gate.getCount() > 0) {
                 waitingThreads.add(Thread.currentThread().getName());
                 gate.await();
+            }
+            if (otherDiskFails
+                    && method.getName().equals("write")
+                    && real instanceof LogFile file
+                    && file.path().startsWith(data.resolve("healthy"))) {
+                throw new IOException("Input/output error");
             }
             if (method.getName().equals("read")
                     && Thread.currentThread().getName().contains("scrub")) {

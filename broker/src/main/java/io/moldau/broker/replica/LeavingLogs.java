@@ -8,6 +8,7 @@ import io.moldau.log.LogConfig;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.dir.LogDirState;
 import io.moldau.log.dir.LogDirs;
+import io.moldau.log.dir.RunMarks;
 import io.moldau.log.dir.TrashNames;
 import io.moldau.log.storage.StorageException;
 import io.moldau.metadata.image.MetadataImage;
@@ -86,6 +87,14 @@ public final class LeavingLogs {
         return removals.finish(id.topicPartition()) && removals.finish(TrashNames.of(id.topicId(), id.partition()));
     }
 
+    /// Records failed directories on all other disks, as [LogDirs#getOrCreate] would.
+    ///
+    /// @return false if that would wait for a disk that hangs
+    boolean recordFailuresFor(TopicPartition partition) {
+        RunMarks marks = logs.runMarks();
+        return !marks.hasUnrecordedFailures() || runAndWait(List.of(partition), null, marks::recordFailures, () -> {});
+    }
+
     /// Does the renames that [LogDirs#getOrCreate] would: of the replica's log out of the trash, and of another
     /// topic's log that has the name. To be called after [#freeNames].
     ///
@@ -102,7 +111,7 @@ public final class LeavingLogs {
         return renamed == null
                 || runAndWait(
                         List.of(partition, TrashNames.of(id.topicId(), id.partition())),
-                        renamed,
+                        directoryOf(renamed),
                         () -> logs.getOrCreate(id, config),
                         () -> trashIfDeleted(id));
     }
@@ -121,17 +130,18 @@ public final class LeavingLogs {
     /// @return false if the disk hangs
     boolean replace(PartitionLog log, Consumer<TopicPartition> files) {
         TopicPartition partition = log.topicPartition();
-        return runAndWait(List.of(partition), log, () -> files.accept(partition), () -> {});
+        return runAndWait(List.of(partition), directoryOf(log), () -> files.accept(partition), () -> {});
     }
 
     /// Throws what the action throws. One that has not begun when the wait ends is not run.
     ///
+    /// @param directory whose disk it uses; null for several
     /// @param afterLateAction run instead of the caller, if the action succeeds after the wait has ended
     /// @return false if the wait has ended because a disk hangs
     private boolean runAndWait(
-            List<TopicPartition> names, PartitionLog log, Runnable action, Runnable afterLateAction) {
+            List<TopicPartition> names, @Nullable Path directory, Runnable action, Runnable afterLateAction) {
         var outcome = new CompletableFuture<Optional<RuntimeException>>();
-        removals.add(names, directoryOf(log), LogRemovals.AT_ONCE, () -> {
+        removals.add(names, directory, LogRemovals.AT_ONCE, () -> {
             if (outcome.isCancelled()) {
                 return;
             }

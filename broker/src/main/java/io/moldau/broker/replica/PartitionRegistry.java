@@ -363,7 +363,7 @@ public final class PartitionRegistry implements AutoCloseable {
             return;
         }
         try {
-            if (!leaving.renameFor(id, settings.log())) {
+            if (!leaving.recordFailuresFor(id.topicPartition()) || !leaving.renameFor(id, settings.log())) {
                 awaitDisk(id);
                 return;
             }

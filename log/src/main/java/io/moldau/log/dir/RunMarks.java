@@ -196,6 +196,14 @@ public final class RunMarks {
         }
     }
 
+    /// Whether [#recordFailures] may write to a disk. Does not wait for one.
+    public boolean hasUnrecordedFailures() {
+        long least = leastCount();
+        return brokerEpoch >= 0
+                && least > 0
+                && writers.stream().anyMatch(it -> it.directory().isOnline() && it.count() <= least);
+    }
+
     private boolean raiseTo(long count) {
         boolean everywhere = true;
         for (var writer : writers) {
