@@ -39,6 +39,11 @@ public record PartitionHistory(int firstEpoch, long addedMs, int renamedEpoch, l
         return leaderEpoch >= 0 && leaderEpoch < firstEpoch;
     }
 
+    /// The time to store with a new commit, which must not look older than the partition if the clocks differ.
+    public long commitTimestamp(long nowMs) {
+        return Math.max(nowMs, addedMs);
+    }
+
     /// Whether a committed offset is of the lost partition. The epoch alone does not show it, because clients
     /// commit none or a constant 0. The time alone would depend on the clocks for those that commit the right one.
     public boolean isOffsetOfLostPartition(int leaderEpoch, long committedMs) {

@@ -85,14 +85,15 @@ final class OffsetCommits {
                                 context.apiVersion());
                 if (error == Errors.NONE) {
                     keepReplaced(request.groupId(), topic.name(), partition.partitionIndex(), topic.topicId(), out);
+                    var key = new TopicPartition(topic.name(), partition.partitionIndex());
                     out.write(GroupRecords.offset(
                             request.groupId(),
-                            new TopicPartition(topic.name(), partition.partitionIndex()),
+                            key,
                             new CommittedOffset(
                                     partition.committedOffset(),
                                     partition.committedLeaderEpoch(),
                                     metadata,
-                                    nowMs,
+                                    image.get().topics().history(key).commitTimestamp(nowMs),
                                     expiry,
                                     topic.topicId())));
                 }

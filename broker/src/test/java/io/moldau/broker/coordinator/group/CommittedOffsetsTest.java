@@ -324,20 +324,35 @@ class CommittedOffsetsTest {
         request.topics().getFirst().setTopicId(id).partitions().getFirst().setCommittedLeaderEpoch(committedEpoch);
         it.commit(request);
 
-        it.change(List.of(MetadataRecords.of(
-                Objects.requireNonNull(it.image().topics().partition(id, 1))
-                        .toRecord(MetadataRecords.id(id), 1)
-                        .toBuilder()
-                        .setLeaderEpoch(9000)
-                        .setHistory(PartitionHistory.addedAt(9000, it.nowMs() + addedAfterMs)
-                                .toRecord())
-                        .build())));
+        addAgain(id, it.nowMs() + addedAfterMs);
 
         assertThat(it.committed("t", 1)).isEqualTo(expected);
         assertThat(it.shard().census(1, 1).groups().getFirst().offsets())
                 .extracting(GroupCensus.Offset::offset)
                 .as("for the lag")
                 .containsExactly(expected);
+    }
+
+    @Test
+    void aCommitAfterTheAdditionCountsAlthoughTheControllersClockIsAhead() {
+        Uuid id = it.topic("t", 2);
+        addAgain(id, it.nowMs() + 60_000);
+
+        var request = it.commitRequest("", -1, "t", 1, 7L);
+        request.topics().getFirst().setTopicId(id).partitions().getFirst().setCommittedLeaderEpoch(-1);
+        it.commit(request);
+
+        assertThat(it.committed("t", 1)).isEqualTo(7);
+    }
+
+    private void addAgain(Uuid id, long addedMs) {
+        it.change(List.of(MetadataRecords.of(
+                Objects.requireNonNull(it.image().topics().partition(id, 1))
+                        .toRecord(MetadataRecords.id(id), 1)
+                        .toBuilder()
+                        .setLeaderEpoch(9000)
+                        .setHistory(PartitionHistory.addedAt(9000, addedMs).toRecord())
+                        .build())));
     }
 
     private Uuid loadLostPartitionThatIsAddedAgain() {
