@@ -85,6 +85,18 @@ final class LeaderAppender {
         }
     }
 
+    boolean mayKnowProducer(long producerId) {
+        content.lock();
+        try {
+            var state = content.state();
+            return state.open()
+                    ? producers.states().knowsSince(producerId, rename().offset())
+                    : state.view().logEndOffset() > 0 && findRename == null && rename.offset() == 0;
+        } finally {
+            content.unlock();
+        }
+    }
+
     private Rename rename() {
         if (findRename != null) {
             rename = findRename.get();

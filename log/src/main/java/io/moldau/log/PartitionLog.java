@@ -5,6 +5,7 @@ import io.moldau.common.OffsetAndEpoch;
 import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
+import io.moldau.common.time.Durations;
 import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.append.AppendRules;
 import io.moldau.log.epoch.LeaderEpochHistory;
@@ -492,7 +493,9 @@ public final class PartitionLog implements ScrubbedLog {
     public void restartSequencesAt(int renamedEpoch, long deletedMs) {
         leaderAppender()
                 .renamed(() -> new Rename(
-                        endOffsetForEpoch(renamedEpoch - 1).offset(), view().localLogStartOffset(), deletedMs));
+                        endOffsetForEpoch(renamedEpoch - 1).offset(),
+                        view().localLogStartOffset(),
+                        Durations.afterMs(deletedMs, config().timestampAfterMaxMs())));
     }
 
     /// Writes an epoch without records to the epoch file, for a replica whose records are committed in it. Nothing
@@ -570,17 +573,10 @@ public final class PartitionLog implements ScrubbedLog {
         return producers.count();
     }
 
-    /// False if the log remembers nothing of the producer. Opens no file to find that out.
+    /// False if the log remembers nothing of the producer, or perhaps only batches under a former name of the topic.
+    /// Opens no file to find that out.
     public boolean mayKnowProducer(long producerId) {
-        content.lock();
-        try {
-            var state = content.state();
-            return state.open()
-                    ? producers.states().epochOf(producerId) >= 0
-                    : state.view().logEndOffset() > 0;
-        } finally {
-            content.unlock();
-        }
+        return leaderAppender().mayKnowProducer(producerId);
     }
 
     /// How many transactions are open in it.

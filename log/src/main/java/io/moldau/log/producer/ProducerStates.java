@@ -164,6 +164,14 @@ public final class ProducerStates {
         return entry == null ? RecordBatch.NO_PRODUCER_EPOCH : entry.producerEpoch;
     }
 
+    /// Whether the producer's epoch is known, and its last batch, if it has one, is at `offset` or later.
+    public boolean knowsSince(long producerId, long offset) {
+        var entry = producers.get(producerId);
+        return entry != null
+                && entry.producerEpoch >= 0
+                && (entry.batchCount() == 0 || entry.lastOffset(entry.batchCount() - 1) >= offset);
+    }
+
     private SequenceCheck.@Nullable Refused checkSequence(
             @Nullable ProducerEntry entry, RecordBatch batch, Rename rename) {
         int first = batch.baseSequence();

@@ -1,0 +1,117 @@
+package io.moldau.log.producer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.common.TopicIdPartition;
+import io.moldau.common.TopicPartition;
+import io.moldau.common.Uuid;
+import io.moldau.log.AppendOutcome;
+import io.moldau.log.LogConfig;
+import io.moldau.log.LogMetrics;
+import io.moldau.log.PartitionLog;
+import io.moldau.log.append.AppendOrigin;
+import io.moldau.log.dir.LogDirs;
+import io.moldau.log.dir.LogDirsConfig;
+import io.moldau.log.storage.SimulatedStorage;
+import io.moldau.testing.MockTime;
+import io.moldau.wire.record.BatchBuilder;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A producer writes to a log before and after its topic is undeleted under another name.
+class RenamedLogTest {
+    private static final long PRODUCER = 7;
+    private static final long MAX_AHEAD_MS = LogConfig.DEFAULTS.timestampAfterMaxMs();
+
+    private final MockTime time = new MockTime(1_700_000_000_000L, 0);
+    private final SimulatedStorage storage = new SimulatedStorage(time, new Random(3));
+    private int leaderEpoch;
+
+    @Test
+    void aNewBatchWithTheFutureTimestampOfARemovedOneIsStored() throws IOException {
+        try (var dirs = open()) {
+            var log = log(dirs);
+            long future = time.milliseconds() + MAX_AHEAD_MS;
+            append(log, future);
+            removeAll(log);
+            rename(log);
+
+            assertThat(append(log, future)).isInstanceOf(AppendOutcome.Appended.class);
+        }
+    }
+
+    @Test
+    void aRetryOfARemovedBatchThatCannotBeOlderThanTheRenameIsADuplicate() throws IOException {
+        try (var dirs = open()) {
+            var log = log(dirs);
+            rename(log);
+            long later = time.milliseconds() + MAX_AHEAD_MS + 1;
+            time.advanceMillis(1);
+            append(log, later);
+            removeAll(log);
+            lead(log, time.milliseconds() - 1);
+
+            assertThat(append(log, later)).isInstanceOf(AppendOutcome.Duplicate.class);
+        }
+    }
+
+    /// The leader rejects a batch of an unknown producer while an earlier one of it may still be retried.
+    @ParameterizedTest(name = "after a restart: {0}")
+    @ValueSource(booleans = {false, true})
+    void aProducerIsUnknownUntilItHasWrittenUnderTheNewName(boolean restart) throws IOException {
+        var dirs = open();
+        try {
+            append(log(dirs), time.milliseconds());
+            if (restart) {
+                dirs.close();
+                dirs = open();
+            }
+            var log = log(dirs);
+            assertThat(log.mayKnowProducer(PRODUCER)).isTrue();
+
+            rename(log);
+            assertThat(log.mayKnowProducer(PRODUCER)).isFalse();
+
+            append(log, time.milliseconds());
+            assertThat(log.mayKnowProducer(PRODUCER)).isTrue();
+        } finally {
+            dirs.close();
+        }
+    }
+
+    private LogDirs open() throws IOException {
+        return LogDirs.open(
+                List.of(Path.of("/data")), storage, time, LogDirsConfig.defaults(new Random(1)), LogMetrics.NONE);
+    }
+
+    private static PartitionLog log(LogDirs dirs) {
+        return dirs.getOrCreate(new TopicIdPartition(new Uuid(1, 2), new TopicPartition("t", 0)), LogConfig.DEFAULTS);
+    }
+
+    private void rename(PartitionLog log) {
+        lead(log, time.milliseconds());
+    }
+
+    private void lead(PartitionLog log, long deletedMs) {
+        log.beginEpoch(++leaderEpoch);
+        log.restartSequencesAt(1, deletedMs);
+    }
+
+    private static void removeAll(PartitionLog log) {
+        log.setHighWatermark(log.logEndOffset());
+        log.advanceLogStartOffset(log.logEndOffset());
+    }
+
+    private AppendOutcome append(PartitionLog log, long timestamp) {
+        var batch = new BatchBuilder()
+                .producer(PRODUCER, (short) 0, 0)
+                .append(timestamp, null, new byte[1])
+                .build();
+        return log.appendAsLeader(batch, leaderEpoch, AppendOrigin.CLIENT, time.milliseconds());
+    }
+}
