@@ -13,6 +13,7 @@ public final class KeptLetters implements DeadLetters {
     public volatile boolean isBlocked;
     private final DeadLetterHazards hazards = new DeadLetterHazards(new Hazards());
     private final List<DeadRecords> kept = new ArrayList<>();
+    private int blockedAttempts;
 
     @Override
     public boolean isWanted(String groupId) {
@@ -21,12 +22,21 @@ public final class KeptLetters implements DeadLetters {
 
     @Override
     public CompletableFuture<Attempt> write(String groupId, Partition from, List<DeadRecords> records) {
-        return CompletableFuture.supplyAsync(() -> isBlocked ? new Failed("blocked", false) : keep(records));
+        return CompletableFuture.supplyAsync(() -> isBlocked ? reject() : keep(records));
     }
 
     @Override
     public DeadLetterHazards hazards() {
         return hazards;
+    }
+
+    private synchronized Attempt reject() {
+        blockedAttempts++;
+        return new Failed("blocked", false);
+    }
+
+    public synchronized int blockedAttempts() {
+        return blockedAttempts;
     }
 
     private synchronized Attempt keep(List<DeadRecords> records) {

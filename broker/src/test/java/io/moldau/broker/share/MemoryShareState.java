@@ -1,5 +1,6 @@
 package io.moldau.broker.share;
 
+import com.google.protobuf.ByteString;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
 import io.moldau.wire.message.DeleteShareGroupStateRequestData;
@@ -26,6 +27,7 @@ public final class MemoryShareState implements ShareGroupState {
     private static final class Kept {
         long start = -1;
         int leaderEpoch = -1;
+        ByteString queue = ByteString.EMPTY;
         final TreeMap<Long, WriteShareGroupStateRequestData.StateBatch> records = new TreeMap<>();
     }
 
@@ -78,6 +80,7 @@ public final class MemoryShareState implements ShareGroupState {
         if (failure == Errors.NONE) {
             kept.leaderEpoch = Math.max(kept.leaderEpoch, asked.leaderEpoch());
             result.setStartOffset(kept.start);
+            QueueTag.put(kept.queue, result::addUnknownTaggedField);
             kept.records
                     .values()
                     .forEach(it -> result.stateBatches()
@@ -112,6 +115,8 @@ public final class MemoryShareState implements ShareGroupState {
         }
         if (error == Errors.NONE) {
             kept.start = news.startOffset();
+            ByteString queue = QueueTag.of(news.unknownTaggedFields());
+            kept.queue = QueueTag.isNewer(queue, kept.queue) ? queue : kept.queue;
             for (var batch : news.stateBatches()) {
                 for (long offset = batch.firstOffset(); offset <= batch.lastOffset(); offset++) {
                     kept.records.put(

@@ -668,6 +668,9 @@ class ShareFetchTest {
         assertThat(figures.inFlight()).isOne();
         assertThat(figures.ready() + figures.dead()).isZero();
         assertThat(node.shareState.startOffset("g", topicId)).isOne();
+        // After a failed attempt, a partition without members checks whether its group still exists.
+        int attempts = node.letters.blockedAttempts();
+        Await.until("more attempts", () -> node.letters.blockedAttempts() >= attempts + 2);
         node.letters.isBlocked = false;
         Await.whileTrue(() -> node.shareState.startOffset("g", topicId) < 4);
         assertThat(node.letters.kept()).containsExactly(new DeadRecords(1, 1, 1, true));
