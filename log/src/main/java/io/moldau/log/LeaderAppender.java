@@ -88,10 +88,11 @@ final class LeaderAppender {
     boolean mayKnowProducer(long producerId) {
         content.lock();
         try {
+            long renamedAt = rename().provenOffset();
             var state = content.state();
             return state.open()
-                    ? producers.states().knowsSince(producerId, rename().offset())
-                    : state.view().logEndOffset() > 0 && findRename == null && rename.offset() == 0;
+                    ? producers.states().knowsSince(producerId, renamedAt)
+                    : state.view().logEndOffset() > 0;
         } finally {
             content.unlock();
         }

@@ -495,6 +495,7 @@ public final class PartitionLog implements ScrubbedLog {
                 .renamed(() -> new Rename(
                         endOffsetForEpoch(renamedEpoch - 1).offset(),
                         view().localLogStartOffset(),
+                        deletedMs,
                         Durations.afterMs(deletedMs, config().timestampAfterMaxMs())));
     }
 
@@ -573,8 +574,8 @@ public final class PartitionLog implements ScrubbedLog {
         return producers.count();
     }
 
-    /// False if the log remembers nothing of the producer, or perhaps only batches under a former name of the topic.
-    /// Opens no file to find that out.
+    /// False if the log remembers nothing of the producer, or only batches under a former name of the topic.
+    /// Opens no file to find that out, unless the topic was renamed.
     public boolean mayKnowProducer(long producerId) {
         return leaderAppender().mayKnowProducer(producerId);
     }

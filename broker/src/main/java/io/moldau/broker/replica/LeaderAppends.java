@@ -238,7 +238,14 @@ final class LeaderAppends {
             return Errors.NONE;
         }
         Errors lately = refusedLately(producerId);
-        return lately == Errors.NONE || log.mayKnowProducer(producerId) ? Errors.NONE : lately;
+        try {
+            return lately == Errors.NONE || log.mayKnowProducer(producerId) ? Errors.NONE : lately;
+        } catch (StorageException e) {
+            partition.services.onStorageFailure().accept(e);
+            return Errors.KAFKA_STORAGE_ERROR;
+        } catch (ApiException e) {
+            return e.error();
+        }
     }
 
     private Errors refusedLately(long producerId) {

@@ -57,7 +57,7 @@ public final class ProducerStates {
         }
         if (entry != null && fromClient && entry.producerEpoch == epoch) {
             int seen = entry.find(batch.baseSequence(), batch.lastSequence());
-            if (seen >= 0 && !isOfFormerName(entry, seen, batch, rename)) {
+            if (seen >= 0 && isRetry(entry, seen, batch, rename)) {
                 long last = entry.lastOffset(seen);
                 return new SequenceCheck.Duplicate(last - entry.offsetDelta(seen), last, entry.timestamp(seen));
             }
@@ -193,15 +193,29 @@ public final class ProducerStates {
                     ? null
                     : outOfOrder(batch, "a new epoch begins with sequence 0");
         }
-        int last = entry.lastSequence();
-        boolean inOrder = first == last + 1L
-                || (first == 0
-                        && (last == Integer.MAX_VALUE || isOfFormerName(entry, entry.batchCount() - 1, batch, rename)));
-        return inOrder ? null : outOfOrder(batch, "the last sequence in the log is " + last);
+        return isInOrder(entry, batch, rename)
+                ? null
+                : outOfOrder(batch, "the last sequence in the log is " + entry.lastSequence());
     }
 
-    private static boolean isOfFormerName(ProducerEntry entry, int stored, RecordBatch sent, Rename rename) {
-        return rename.follows(entry.lastOffset(stored), entry.timestamp(stored), timeOf(sent));
+    private static boolean isInOrder(ProducerEntry entry, RecordBatch batch, Rename rename) {
+        int first = batch.baseSequence();
+        int last = entry.lastSequence();
+        return first == last + 1L
+                || (first == 0
+                        && (last == Integer.MAX_VALUE
+                                || mayBeOfFormerName(entry, entry.batchCount() - 1, batch, rename)));
+    }
+
+    /// In doubt, a batch that can be new is: a retry is then stored twice, where the other error would drop records.
+    private static boolean isRetry(ProducerEntry entry, int stored, RecordBatch sent, Rename rename) {
+        return !mayBeOfFormerName(entry, stored, sent, rename)
+                || (!isInOrder(entry, sent, rename)
+                        && rename.suggestsRetry(entry.lastOffset(stored), entry.timestamp(stored), timeOf(sent)));
+    }
+
+    private static boolean mayBeOfFormerName(ProducerEntry entry, int stored, RecordBatch sent, Rename rename) {
+        return rename.mayFollow(entry.lastOffset(stored), entry.timestamp(stored), timeOf(sent));
     }
 
     private static SequenceCheck.Refused outOfOrder(RecordBatch batch, String reason) {

@@ -4,16 +4,28 @@ package io.moldau.log.producer;
 ///
 /// @param offset the first one under that name, or the local log start if that is later
 /// @param localStart below it the log no longer has the leader epochs that show on which side a batch is
-/// @param latestTimestamp that the log could accept under the former name
-public record Rename(long offset, long localStart, long latestTimestamp) {
-    public static final Rename NONE = new Rename(0, 0, 0);
+/// @param deletedMs when the topic was deleted under its former name
+/// @param latestTimestamp that the log could accept until then
+public record Rename(long offset, long localStart, long deletedMs, long latestTimestamp) {
+    public static final Rename NONE = new Rename(0, 0, 0, 0);
 
-    /// Whether the stored batch has a former name. In doubt it has: a retry is then stored twice, where the other
-    /// error would drop a new batch. A later timestamp alone is no proof, since the topic's limit may have changed.
+    /// All batches below it certainly have a former name.
+    public long provenOffset() {
+        return offset > localStart ? offset : 0;
+    }
+
+    /// Whether the stored batch may have a former name. A late timestamp alone does not exclude it, since the
+    /// topic's limit may have changed.
     ///
     /// @param sentTimestamp of the batch that could be its retry
-    boolean follows(long lastOffset, long timestamp, long sentTimestamp) {
-        return lastOffset < offset
-                && (offset > localStart || timestamp <= latestTimestamp || timestamp != sentTimestamp);
+    boolean mayFollow(long lastOffset, long timestamp, long sentTimestamp) {
+        return lastOffset < provenOffset()
+                || (lastOffset < offset && (timestamp <= latestTimestamp || timestamp != sentTimestamp));
+    }
+
+    /// Whether a batch that is out of order, and has the sequences of a stored one that [#mayFollow], is its retry.
+    /// It could also have overtaken a new batch, but rejecting a retry ends a librdkafka producer.
+    boolean suggestsRetry(long lastOffset, long timestamp, long sentTimestamp) {
+        return lastOffset >= provenOffset() && (timestamp == sentTimestamp || timestamp > deletedMs);
     }
 }

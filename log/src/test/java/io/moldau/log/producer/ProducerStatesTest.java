@@ -63,7 +63,7 @@ class ProducerStatesTest {
         send(0, 0, 1);
         send(0, 1, 1);
         send(0, 2, 1);
-        rename = new Rename(nextOffset, 0, 0);
+        rename = new Rename(nextOffset, 0, 0, 0);
 
         assertThat(error(send(0, 1, 1))).as("before its predecessor").isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
         assertThat(send(0, 0, 1)).isEqualTo(SequenceCheck.IN_ORDER);
@@ -77,21 +77,21 @@ class ProducerStatesTest {
     void theTimestampDecidesBelowTheLocalLogStart() {
         send(0, 0, 1);
 
-        rename = new Rename(1, 1, 999);
+        rename = new Rename(1, 1, 999, 999);
         assertThat(send(0, 0, 1)).as("after the deletion").isEqualTo(new SequenceCheck.Duplicate(0, 0, 1000));
 
-        assertThat(rename.follows(0, 1000, 1001))
+        assertThat(rename.mayFollow(0, 1000, 1001))
                 .as("a new batch of a producer whose clock is ahead")
                 .isTrue();
 
-        rename = new Rename(1, 1, 1000);
+        rename = new Rename(1, 1, 999, 1000);
         assertThat(send(0, 0, 1)).isEqualTo(SequenceCheck.IN_ORDER);
     }
 
     @Test
     void sequencesContinueWhenTheOldNameReturns() {
         send(0, 0, 2);
-        rename = new Rename(nextOffset, 0, 0);
+        rename = new Rename(nextOffset, 0, 0, 0);
 
         assertThat(send(0, 2, 1)).isEqualTo(SequenceCheck.IN_ORDER);
     }

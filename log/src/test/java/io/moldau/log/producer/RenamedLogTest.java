@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A producer writes to a log before and after its topic is undeleted under another name.
@@ -57,6 +58,36 @@ class RenamedLogTest {
             lead(log, time.milliseconds() - 1);
 
             assertThat(append(log, later)).isInstanceOf(AppendOutcome.Duplicate.class);
+        }
+    }
+
+    @ParameterizedTest(name = "stored {0} ms and retried {1} ms after the deletion")
+    @CsvSource({"1, 1", "-1, -1", "1, 2"})
+    void aProducerContinuesAfterItsBatchesUnderTheNewNameWereRemoved(long stored, long retried) throws IOException {
+        try (var dirs = open()) {
+            var log = log(dirs);
+            long deletedMs = time.milliseconds();
+            rename(log);
+            append(log, 0, deletedMs + stored);
+            append(log, 1, deletedMs + stored);
+            removeAll(log);
+            lead(log, deletedMs);
+
+            assertThat(append(log, 1, deletedMs + retried)).isInstanceOf(AppendOutcome.Duplicate.class);
+            assertThat(log.mayKnowProducer(PRODUCER)).isTrue();
+        }
+    }
+
+    @Test
+    void aNewBatchThatOvertakesAnotherIsNoRetryOfARemovedOne() throws IOException {
+        try (var dirs = open()) {
+            var log = log(dirs);
+            append(log, 0, time.milliseconds());
+            append(log, 1, time.milliseconds());
+            removeAll(log);
+            rename(log);
+
+            assertThat(append(log, 1, time.milliseconds() + 1)).isInstanceOf(AppendOutcome.Rejected.class);
         }
     }
 
@@ -108,8 +139,12 @@ class RenamedLogTest {
     }
 
     private AppendOutcome append(PartitionLog log, long timestamp) {
+        return append(log, 0, timestamp);
+    }
+
+    private AppendOutcome append(PartitionLog log, int sequence, long timestamp) {
         var batch = new BatchBuilder()
-                .producer(PRODUCER, (short) 0, 0)
+                .producer(PRODUCER, (short) 0, sequence)
                 .append(timestamp, null, new byte[1])
                 .build();
         return log.appendAsLeader(batch, leaderEpoch, AppendOrigin.CLIENT, time.milliseconds());
