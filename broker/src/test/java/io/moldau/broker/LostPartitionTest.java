@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// A recovery of the quorum takes an added partition back, and an operator adds it again.
+/// A recovery of the quorum takes back a partition, which an operator adds again, or its new name.
 @RunsIn(Part.CI)
 class LostPartitionTest {
     private static final int CONTROLLER = 9;
@@ -74,16 +74,24 @@ class LostPartitionTest {
     }
 
     private void addAPartitionAfterACopy(Map<String, String> configs) throws Exception {
+        createTopic(configs);
+        copyMetadata();
+        addPartition();
+    }
+
+    private void createTopic(Map<String, String> configs) throws Exception {
         cluster.start();
         try (Admin admin = admin()) {
             admin.createTopics(List.of(new NewTopic(LOST.topic(), Map.of(0, List.of(1, 2))).configs(configs)))
                     .all()
                     .get();
         }
+    }
+
+    private void copyMetadata() throws Exception {
         cluster.stop(CONTROLLER);
         AcceptedMetadataTest.copy(data.resolve("node-9"), data.resolve("older"));
         cluster.start();
-        addPartition();
     }
 
     @AfterEach
@@ -139,6 +147,43 @@ class LostPartitionTest {
 
         Await.until("the old log is reported", WAIT, () -> cluster.hazards(2).count(Hazard.STRAY_LOGS) == 1);
         assertThat(cluster.node(2).logDirs().logs()).allMatch(log -> log.logEndOffset() == 0);
+    }
+
+    @Test
+    void itsRecordsAndOffsetsReturnFromANameThatIsLost() throws Exception {
+        createTopic(Map.of());
+        addPartition();
+        send("old 0", "old 1");
+        try (Admin admin = admin()) {
+            admin.alterConsumerGroupOffsets("group", Map.of(LOST, new OffsetAndMetadata(1)))
+                    .all()
+                    .get();
+        }
+        copyMetadata();
+        var topic = Objects.requireNonNull(
+                cluster.node(1).metadata().image().topics().topic(LOST.topic()));
+        try (Admin admin = admin()) {
+            admin.deleteTopics(List.of(LOST.topic())).all().get();
+        }
+        cluster.undelete(topic.id(), "renamed");
+        var renamed = new io.moldau.common.TopicPartition("renamed", LOST.partition());
+        for (int broker : List.of(1, 2)) {
+            Await.until(
+                    "the renamed log",
+                    WAIT,
+                    () -> cluster.node(broker).logDirs().get(renamed) != null);
+        }
+        stopAll();
+        recover();
+
+        send("new 2");
+        assertThat(values(1)).startsWith("old 0");
+        try (Admin admin = admin()) {
+            assertThat(admin.listConsumerGroupOffsets("group")
+                            .partitionsToOffsetAndMetadata()
+                            .get())
+                    .containsExactly(Map.entry(LOST, new OffsetAndMetadata(1)));
+        }
     }
 
     @Test

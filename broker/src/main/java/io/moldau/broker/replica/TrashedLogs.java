@@ -40,7 +40,8 @@ public final class TrashedLogs implements MetadataPublisher {
     public void onMetadataUpdate(MetadataDelta delta, MetadataImage newImage, LoaderManifest manifest) {
         var candidates = new TreeSet<>(unlooked);
         unlooked = logs.recovery().pending();
-        if (!looked && !newImage.trash().formerNames().isEmpty()) {
+        if (!looked) {
+            // Also without a former name in the metadata, since a recovery of the quorum may have lost that.
             logs.logs().forEach(log -> candidates.add(log.topicPartition()));
         }
         for (TopicImage topic : delta.topicsDelta().deletedTopics()) {
@@ -58,7 +59,7 @@ public final class TrashedLogs implements MetadataPublisher {
         looked = true;
     }
 
-    /// The topic is in the trash, or was undeleted under another name.
+    /// The topic is in the trash, or has another name.
     private boolean hasLostItsName(PartitionLog log, MetadataImage image) {
         TopicImage live = image.topics().topic(log.topicId());
         return isOurs(log.topicId(), log.topicPartition().partition(), image)

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -52,9 +53,7 @@ final class OffsetFetches {
             return ofGroup == null ? response : fetchAll(response, ofGroup, committedOnly, requireStable);
         }
         var trash = TrashedOffsets.of(image.get());
-        var visible = ofGroup == null || !trash.mayBeMisplaced()
-                ? null
-                : trash.visible(committedOnly ? ofGroup.committedEntries() : ofGroup.entries());
+        Map<TopicPartition, CommittedOffset> visible = null;
         for (var topic : request.topics()) {
             var topicResponse =
                     new OffsetFetchResponseTopics().setName(topic.name()).setTopicId(topic.topicId());
@@ -62,7 +61,10 @@ final class OffsetFetches {
                 var partition = new TopicPartition(topic.name(), index);
                 var offset =
                         ofGroup == null ? null : committedOnly ? ofGroup.committed(partition) : ofGroup.get(partition);
-                if (visible != null) {
+                if (ofGroup != null && (offset == null || !partition.equals(trash.home(partition, offset)))) {
+                    if (visible == null) {
+                        visible = trash.visible(committedOnly ? ofGroup.committedEntries() : ofGroup.entries());
+                    }
                     offset = visible.get(partition);
                 }
                 topicResponse.partitions().add(row(request.groupId(), partition, offset, requireStable));
@@ -120,9 +122,6 @@ final class OffsetFetches {
     /// As [CommittedOffsets#isPending], for the topic that has the name now.
     private boolean isUnstable(String groupId, TopicPartition partition) {
         var trash = TrashedOffsets.of(image.get());
-        if (!trash.mayBeMisplaced()) {
-            return offsets.isPending(groupId, partition);
-        }
         for (var ofProducer : offsets.pendingOf(groupId).values()) {
             var here = ofProducer.get(partition);
             if (here != null && !trash.isKeptAway(partition, here.offset())) {

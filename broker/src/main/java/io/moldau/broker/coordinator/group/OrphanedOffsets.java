@@ -80,8 +80,7 @@ final class OrphanedOffsets {
             var orphans = new LinkedHashMap<TopicPartition, Uuid>();
             var valid = new HashSet<TopicPartition>();
             offsets.forEachOffset(groupId, (partition, offset) -> {
-                boolean kept = TrashedOffsets.isHidden(partition)
-                        || (trash.mayBeMisplaced() && trash.home(partition, offset) != null);
+                boolean kept = TrashedOffsets.isHidden(partition) || trash.home(partition, offset) != null;
                 if (!kept && isOrphan.test(partition, offset)) {
                     orphans.put(partition, offset.topicId());
                 } else if (lost.check(partition, offset, trash.image())) {

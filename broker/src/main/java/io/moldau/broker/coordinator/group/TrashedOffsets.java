@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Decides where the committed offsets of deleted and undeleted topics belong. Offsets are stored by topic name, and
 /// a new topic may take that name, so those of a topic in the trash move to its name in [TrashNames] and back. Reads go
-/// by topic id and do not wait for a move. Pure.
+/// by topic id and do not wait for a move. A recovery of the quorum can lose the deletion and the former name. Pure.
 ///
 /// @param deleted topics that were just deleted, by name. They own the offsets that were stored without a topic id
 record TrashedOffsets(MetadataImage image, Map<String, Uuid> deleted) {
@@ -22,11 +22,6 @@ record TrashedOffsets(MetadataImage image, Map<String, Uuid> deleted) {
 
     static TrashedOffsets of(MetadataImage image) {
         return new TrashedOffsets(image, Map.of());
-    }
-
-    /// False if every offset is under its topic's name, or is of no topic.
-    boolean mayBeMisplaced() {
-        return !image.trash().formerNames().isEmpty();
     }
 
     static boolean isHidden(TopicPartition key) {
@@ -64,19 +59,22 @@ record TrashedOffsets(MetadataImage image, Map<String, Uuid> deleted) {
 
     /// Whether the offset is of a topic in the trash, or has yet to follow an undelete.
     boolean isKeptAway(TopicPartition key, CommittedOffset offset) {
-        TopicPartition home = mayBeMisplaced() ? home(key, offset) : null;
+        TopicPartition home = home(key, offset);
         return home != null && (isHidden(home) || !home.equals(key));
     }
 
     /// A group's offsets as clients see them.
     Map<TopicPartition, CommittedOffset> visible(Iterable<Map.Entry<TopicPartition, CommittedOffset>> stored) {
         var visible = new LinkedHashMap<TopicPartition, CommittedOffset>();
+        boolean misplaced = false;
         for (var entry : stored) {
-            if (!isHidden(entry.getKey()) && !isKeptAway(entry.getKey(), entry.getValue())) {
+            if (isHidden(entry.getKey()) || isKeptAway(entry.getKey(), entry.getValue())) {
+                misplaced = true;
+            } else {
                 visible.put(entry.getKey(), entry.getValue());
             }
         }
-        if (mayBeMisplaced()) {
+        if (misplaced) {
             newest(stored).forEach((home, it) -> {
                 if (!isHidden(home)) {
                     visible.put(home, it.offset());

@@ -228,6 +228,22 @@ class CommittedOffsetsTest {
     }
 
     @Test
+    void anOffsetFollowsItsTopicFromANameThatARecoveryHasLost() {
+        Uuid id = it.topic("t", 1);
+        var request = it.commitRequest("", -1, "renamed", 0, 7L);
+        request.topics().getFirst().setTopicId(id);
+        it.commit(request);
+
+        it.holdCommits();
+        it.run(it.shard().removeOrphanedOffsets(name -> name.equals("t") ? id : null));
+        assertThat(it.committed("t", 0)).as("while it is moved").isEqualTo(7);
+        it.commitAll();
+
+        assertThat(it.committed("t", 0)).isEqualTo(7);
+        assertThat(it.committed("renamed", 0)).isEqualTo(-1);
+    }
+
+    @Test
     void offsetsOfAPartitionThatARecoveryTookBackAreDeleted() {
         Uuid id = it.topic("t", 1);
         commitSeven(id, 0);
