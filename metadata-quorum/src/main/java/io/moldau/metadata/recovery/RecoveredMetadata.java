@@ -1,5 +1,6 @@
 package io.moldau.metadata.recovery;
 
+import io.moldau.common.MoldauVersion;
 import io.moldau.common.Uuid;
 import io.moldau.metadata.image.ControllerRegistration;
 import io.moldau.metadata.image.MetadataDelta;
@@ -79,7 +80,8 @@ public final class RecoveredMetadata {
         var delta = new MetadataDelta(MetadataImage.EMPTY);
         ImageWriter.records(withoutOpenTransaction(source), record -> {
             if (record.hasPartition()) {
-                delta.replay(MetadataRecords.of(leaderless(record.getPartition(), leaderEpochGap)));
+                PartitionRecord partition = leaderless(record.getPartition(), leaderEpochGap);
+                delta.replay(MetadataRecords.of(renamedIfTrashed(partition, source, nowMs)));
             } else if (!record.hasRegisterBroker() && !record.hasRegisterController()) {
                 delta.replay(record);
             }
@@ -142,6 +144,18 @@ public final class RecoveredMetadata {
             next.addIsr(partition.getReplicas(0));
         }
         return next.build();
+    }
+
+    /// An undelete under another name may be lost, so the log can have batches whose sequences count for that name.
+    private static PartitionRecord renamedIfTrashed(PartitionRecord partition, MetadataImage source, long nowMs) {
+        return source.features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_14)
+                        && source.trash().contains(MetadataRecords.uuid(partition.getTopicId()))
+                ? partition.toBuilder()
+                        .setHistory(partition.getHistory().toBuilder()
+                                .setRenamedEpoch(partition.getLeaderEpoch())
+                                .setDeletedMs(nowMs))
+                        .build()
+                : partition;
     }
 
     private long highest(ToLongFunction<MetadataImage> counter) {

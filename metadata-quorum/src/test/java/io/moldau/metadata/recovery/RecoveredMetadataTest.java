@@ -46,6 +46,7 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RecoveredMetadataTest {
@@ -89,6 +90,18 @@ class RecoveredMetadataTest {
                         .records())
                 .hasSize(1);
         assertThat(image.trash().formerNames().of("t")).containsEntry(id, 5L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"14, true, true", "14, false, false", "13, true, false"})
+    void aTopicInTheTrashMayHaveHadAnotherName(int level, boolean trashed, boolean renamed) {
+        Uuid id = MetadataRecords.uuid(TOPIC);
+        MetadataImage live = apply(lost, level(level));
+
+        image = recover(source(Kind.CONTROLLER, trashed ? apply(live, TrashedTopic.record(id, 5)) : live));
+
+        PartitionRegistration partition = Objects.requireNonNull(image.liveOrTrashed(id, 0));
+        assertThat(partition.history().renamedEpoch()).isEqualTo(renamed ? partition.leaderEpoch() : 0);
     }
 
     @ParameterizedTest
