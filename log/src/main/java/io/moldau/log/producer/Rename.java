@@ -7,7 +7,12 @@ package io.moldau.log.producer;
 /// @param deletedMs when the topic was deleted under its former name
 /// @param latestTimestamp that the log could accept until then
 public record Rename(long offset, long localStart, long deletedMs, long latestTimestamp) {
-    public static final Rename NONE = new Rename(0, 0, 0, 0);
+    public static final Rename NONE = new Rename(0, 0, 0);
+
+    /// For a topic that accepts no timestamp ahead of the clock.
+    public Rename(long offset, long localStart, long deletedMs) {
+        this(offset, localStart, deletedMs, deletedMs);
+    }
 
     /// All batches below it certainly have a former name.
     public long provenOffset() {

@@ -63,7 +63,7 @@ class ProducerStatesTest {
         send(0, 0, 1);
         send(0, 1, 1);
         send(0, 2, 1);
-        rename = new Rename(nextOffset, 0, 0, 0);
+        rename = new Rename(nextOffset, 0, 0);
 
         assertThat(error(send(0, 1, 1))).as("before its predecessor").isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
         assertThat(send(0, 0, 1)).isEqualTo(SequenceCheck.IN_ORDER);
@@ -77,7 +77,7 @@ class ProducerStatesTest {
     void theTimestampDecidesBelowTheLocalLogStart() {
         send(0, 0, 1);
 
-        rename = new Rename(1, 1, 999, 999);
+        rename = new Rename(1, 1, 999);
         assertThat(send(0, 0, 1)).as("after the deletion").isEqualTo(new SequenceCheck.Duplicate(0, 0, 1000));
 
         assertThat(rename.mayFollow(0, 1000, 1001))
@@ -91,7 +91,7 @@ class ProducerStatesTest {
     @Test
     void sequencesContinueWhenTheOldNameReturns() {
         send(0, 0, 2);
-        rename = new Rename(nextOffset, 0, 0, 0);
+        rename = new Rename(nextOffset, 0, 0);
 
         assertThat(send(0, 2, 1)).isEqualTo(SequenceCheck.IN_ORDER);
     }
