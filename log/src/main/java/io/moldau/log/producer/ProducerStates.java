@@ -211,7 +211,11 @@ public final class ProducerStates {
     private static boolean isRetry(ProducerEntry entry, int stored, RecordBatch sent, Rename rename) {
         return !mayBeOfFormerName(entry, stored, sent, rename)
                 || (!isInOrder(entry, sent, rename)
-                        && rename.suggestsRetry(entry.lastOffset(stored), entry.timestamp(stored), timeOf(sent)));
+                        && rename.suggestsRetry(
+                                entry.lastOffset(stored),
+                                entry.lastOffset(entry.batchCount() - 1),
+                                entry.timestamp(stored),
+                                timeOf(sent)));
     }
 
     private static boolean mayBeOfFormerName(ProducerEntry entry, int stored, RecordBatch sent, Rename rename) {

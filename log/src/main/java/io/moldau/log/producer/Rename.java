@@ -30,7 +30,11 @@ public record Rename(long offset, long localStart, long deletedMs, long latestTi
 
     /// Whether a batch that is out of order, and has the sequences of a stored one that [#mayFollow], is its retry.
     /// It could also have overtaken a new batch, but rejecting a retry ends a librdkafka producer.
-    boolean suggestsRetry(long lastOffset, long timestamp, long sentTimestamp) {
-        return lastOffset >= provenOffset() && (timestamp == sentTimestamp || timestamp > deletedMs);
+    ///
+    /// @param producerOffset of the producer's last batch. A former one is not retried after one under the new name
+    boolean suggestsRetry(long lastOffset, long producerOffset, long timestamp, long sentTimestamp) {
+        return lastOffset < provenOffset()
+                ? producerOffset < provenOffset() && timestamp == sentTimestamp
+                : timestamp == sentTimestamp || timestamp > deletedMs;
     }
 }

@@ -78,13 +78,16 @@ class RenamedLogTest {
         }
     }
 
-    @Test
-    void aNewBatchThatOvertakesAnotherIsNoRetryOfARemovedOne() throws IOException {
+    @ParameterizedTest(name = "removed: {0}")
+    @ValueSource(booleans = {false, true})
+    void aNewBatchThatOvertakesAnotherIsNoRetry(boolean removed) throws IOException {
         try (var dirs = open()) {
             var log = log(dirs);
             append(log, 0, time.milliseconds());
             append(log, 1, time.milliseconds());
-            removeAll(log);
+            if (removed) {
+                removeAll(log);
+            }
             rename(log);
 
             assertThat(append(log, 1, time.milliseconds() + 1)).isInstanceOf(AppendOutcome.Rejected.class);
