@@ -27,9 +27,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-30T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
-    <moldau.jdk>25</moldau.jdk>
-    <!-- The java that build steps start: found in the toolchain, or Maven's own where that is new enough. -->
-    <moldau.java>java</moldau.java>
+    <!-- The java that build steps start: Maven's own, whichever is on the PATH. -->
+    <moldau.java>${java.home}/bin/java</moldau.java>
     <!-- Flags every JVM of ours runs with; the launcher passes the same ones. -->
     <moldau.jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Djava.util.concurrent.ForkJoinPool.common.parallelism=4</moldau.jvm.flags>
     <moldau.test.flags/>
@@ -259,8 +258,8 @@
             <goals><goal>enforce</goal></goals>
             <configuration>
               <rules>
-                <requireMavenVersion><version>[3.8,)</version><message>Moldau builds with Maven 3.8 or newer.</message></requireMavenVersion>
-                <requireJavaVersion><version>[17,)</version><message>Maven itself must run on Java 17 or newer; the build then finds a JDK 25.</message></requireJavaVersion>
+                <requireMavenVersion><version>[3.10,)</version><message>Moldau needs Maven 3.10 or newer, and this is ${maven.version}. Get it from https://maven.apache.org/download.cgi.</message></requireMavenVersion>
+                <requireJavaVersion><version>[25,)</version><message>Moldau needs JDK 25 or newer, and Maven runs on ${java.version}. Set JAVA_HOME to a JDK 25.</message></requireJavaVersion>
               </rules>
             </configuration>
           </execution>
@@ -349,54 +348,6 @@
       <id>peer-suites</id>
       <activation><property><name>moldau.long</name><value>true</value></property></activation>
       <modules><module>ops/peer-suites</module></modules>
-    </profile>
-    <!-- Maven runs on an older JDK: javac is forked from the toolchain and needs its exports by -J. -->
-    <profile>
-      <id>maven-on-older-jdk</id>
-      <activation><jdk>[17,25)</jdk></activation>
-      <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <configuration>
-                <compilerArgs combine.children="append">
-                  <arg>-J-XX:TieredStopAtLevel=1</arg>
-                  <arg>-J-XX:+UseSerialGC</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-                </compilerArgs>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-toolchains-plugin</artifactId>
-            <version>3.2.0</version>
-            <executions>
-              <execution>
-                <goals><goal>select-jdk-toolchain</goal></goals>
-                <configuration><version>[${moldau.jdk},)</version></configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <id>maven-on-jdk-25</id>
-      <activation><jdk>[25,)</jdk></activation>
-      <properties><moldau.java>${java.home}/bin/java</moldau.java></properties>
     </profile>
   </profiles>
 </project>
