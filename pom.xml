@@ -64,7 +64,7 @@
     <kafka.suite.version>4.3.1</kafka.suite.version> <!-- of the test jars that peer-suites runs -->
     <rabbitmq.client.version>5.25.0</rabbitmq.client.version> <!-- for the benchmark of work queues -->
     <netty.version>4.2.18.Final</netty.version>
-    <ratis.version>3.3.0</ratis.version>
+    <ratis.version>3.3.1</ratis.version>
     <protobuf.version>4.36.2</protobuf.version>
     <protobuf.plugin.version>3.10.3</protobuf.plugin.version> <!-- the last line that runs on Maven 3.8 -->
     <pcollections.version>4.0.2</pcollections.version>

@@ -91,7 +91,9 @@ final class RaftFiles {
             long term = Math.max(
                     Math.max(log.lastTerm(), mark == null ? 0 : mark.term()), snapshot == null ? 0 : snapshot.term());
             restoreVote(current.resolve("raft-meta"), term);
-            restoreVoters(current.resolve("raft-meta.conf"));
+            restoreVoters();
+            // Ratis' copy of the first voters. It would refuse a corrected list of voters, or a corrupt copy.
+            Files.deleteIfExists(current.resolve("raft-meta.bootstrap"));
             if (log.tail() instanceof RaftLogFiles.Tail tail) {
                 // After a failed fsync these bytes are only in the page cache, and no other fsync would write them.
                 DurableFiles.overwrite(tail.file(), tail.position(), tail.bytes());
@@ -342,7 +344,8 @@ final class RaftFiles {
                         .toList();
     }
 
-    private void restoreVoters(Path file) throws IOException {
+    void restoreVoters() throws IOException {
+        Path file = group.resolve("current").resolve("raft-meta.conf");
         ByteBuffer sealed = voters.read();
         LogEntryProto written = readVoters(file);
         if (sealed == null) {

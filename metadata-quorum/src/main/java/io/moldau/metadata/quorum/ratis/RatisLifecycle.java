@@ -181,7 +181,8 @@ final class RatisLifecycle {
                 this::resetChannels,
                 this::leaderChanged,
                 () -> parts.inMaintenance(owner::divisionClosed),
-                this::votersNoted);
+                this::votersNoted,
+                this::votersNotStored);
         member.stateMachine = machine;
         try {
             threads.inOwnThreadGroup(() -> startServer(machine));
@@ -237,6 +238,18 @@ final class RatisLifecycle {
             pauseOrFail("storing the voters", e);
         }
         parts.inMaintenance(owner::votersChanged);
+    }
+
+    /// On the applying thread, after Ratis failed to write its file of voters. Writing it again shows the cause.
+    private void votersNotStored(long term, long index, RaftConfigurationProto voters) {
+        try {
+            files.sealVoters(term, index, voters);
+            files.restoreVoters();
+            // The failure was temporary, but Ratis has stopped.
+            pauseSoon();
+        } catch (IOException e) {
+            pauseOrFail("storing the voters", e);
+        }
     }
 
     /// On a thread of Ratis, inside its locks.
@@ -336,10 +349,14 @@ final class RatisLifecycle {
 
     /// Ends the process, unless the cause is a full disk. Any thread.
     private void pauseOrFail(String where, Throwable cause) {
-        if (!FullDisk.isCauseOf(cause)) {
+        if (FullDisk.isCauseOf(cause)) {
+            pauseSoon();
+        } else {
             faults.handle(where, cause);
-            return;
         }
+    }
+
+    private void pauseSoon() {
         writeFailed = true;
         // The start opens the log on another thread, so the first tick pauses instead.
         if (member.started) {

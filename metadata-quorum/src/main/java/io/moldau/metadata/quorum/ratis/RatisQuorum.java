@@ -484,7 +484,13 @@ public final class RatisQuorum implements MetadataQuorum {
             return;
         }
         LifeCycle.State state = own.getInfo().getLifeCycleState();
+        if (state == LifeCycle.State.CLOSING && machine.hasUnappliedEntries()) {
+            // The state machine is about to report why.
+            return;
+        }
         if (state.isClosingOrClosed() || state == LifeCycle.State.EXCEPTION) {
+            // It may have reported that since the check above.
+            lifecycle.pauseIfWriteFailed();
             role.divisionClosed();
         } else if (role.maintain()) {
             lifecycle.maintain(machine, snapshotScheduler);

@@ -61,6 +61,9 @@ final class RatisStateMachine extends BaseStateMachine {
     private final Runnable onClosed;
 
     private final VotersListener onVotersChanged;
+    /// Called instead of `onClosed` when Ratis closed the division because it could not store these voters.
+    private final VotersListener onVotersNotStored;
+
     private volatile List<Integer> loggedVoters = List.of();
     private final AtomicLong appliedBytes = new AtomicLong();
     private volatile RaftServer.@Nullable Division division;
@@ -76,7 +79,8 @@ final class RatisStateMachine extends BaseStateMachine {
             Runnable onLeaderless,
             Runnable onLeaderChanged,
             Runnable onClosed,
-            VotersListener onVotersChanged) {
+            VotersListener onVotersChanged,
+            VotersListener onVotersNotStored) {
         this.applied = applied;
         this.snapshots = snapshots;
         this.names = names;
@@ -87,6 +91,7 @@ final class RatisStateMachine extends BaseStateMachine {
         this.onLeaderChanged = onLeaderChanged;
         this.onClosed = onClosed;
         this.onVotersChanged = onVotersChanged;
+        this.onVotersNotStored = onVotersNotStored;
     }
 
     /// Must be called before the server starts.
@@ -165,8 +170,30 @@ final class RatisStateMachine extends BaseStateMachine {
 
     @Override
     public void close() {
-        if (!closing) {
+        if (closing) {
+            return;
+        }
+        // Ratis only logs why it closes. It applies all committed entries first, unless one of them failed.
+        if (firstUnapplied() instanceof LogEntryProto entry && entry.hasConfigurationEntry()) {
+            onVotersNotStored.changed(entry.getTerm(), entry.getIndex(), entry.getConfigurationEntry());
+        } else {
             onClosed.run();
+        }
+    }
+
+    boolean hasUnappliedEntries() {
+        return division instanceof RaftServer.Division own
+                && getLastAppliedTermIndex().getIndex() < own.getRaftLog().getLastCommittedIndex();
+    }
+
+    private @Nullable LogEntryProto firstUnapplied() {
+        try {
+            return division instanceof RaftServer.Division own && hasUnappliedEntries()
+                    ? own.getRaftLog().get(getLastAppliedTermIndex().getIndex() + 1)
+                    : null;
+        } catch (IOException | RuntimeException e) {
+            LOG.warn("The next entry of the metadata log cannot be read", e);
+            return null;
         }
     }
 

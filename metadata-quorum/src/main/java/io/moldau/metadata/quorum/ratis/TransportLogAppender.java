@@ -137,6 +137,14 @@ final class TransportLogAppender extends LogAppenderBase {
         return !workOpen && !resting() && !hasAppendEntries() && getRaftLog().getLastCommittedIndex() > commitTold;
     }
 
+    /// Ratis assumes that an unknown follower has a snapshot at index 0, and sends entry 1 without its purged
+    /// predecessor. The follower rejects that every time.
+    @Override
+    public boolean shouldInstallSnapshot(boolean hasSnapshot) {
+        return super.shouldInstallSnapshot(hasSnapshot)
+                || (getFollower().getNextIndex() == 1 && getPrevious(1) == null);
+    }
+
     private void work() throws IOException {
         SnapshotInfo snapshot = shouldSendAppendEntries() ? shouldInstallSnapshot() : null;
         long nextIndex = getFollower().getNextIndex();

@@ -53,7 +53,7 @@ public enum FileFormat {
             0,
             0),
     /// Ratis' formats.
-    RATIS("raft-meta(\\.conf)?|in_use\\.lock|snapshot\\.\\d+_\\d+\\.md5", 0, 0),
+    RATIS("raft-meta(\\.(conf|bootstrap))?|in_use\\.lock|snapshot\\.\\d+_\\d+\\.md5", 0, 0),
     /// Files whose content is never read.
     MARKER(
             "\\.lock|\\.moldau-(reserve(-last)?|probe)|(recovering|founder|superseded)\\.mark|(found|resume|stop)\\.order"

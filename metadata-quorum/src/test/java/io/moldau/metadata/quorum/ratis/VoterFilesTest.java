@@ -1,0 +1,115 @@
+package io.moldau.metadata.quorum.ratis;
+
+import static io.moldau.metadata.quorum.ratis.OperatedQuorum.IDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.common.FaultHandler;
+import io.moldau.common.MoldauVersion;
+import io.moldau.common.hazard.Hazard;
+import io.moldau.metadata.quorum.ratis.OperatedQuorum.Member;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The files in which Ratis stores the voters.
+@RunsIn(Part.CI)
+class VoterFilesTest {
+
+    @TempDir
+    private Path root;
+
+    @Test
+    void theListOfVotersCanBeCorrectedBeforeTheFirstElection() throws Exception {
+        try (var quorum = new OperatedQuorum(root)) {
+            quorum.start(1, List.of(1, 2, 4));
+            quorum.stop(List.of(1));
+
+            quorum.founded();
+
+            assertThat(quorum.faults.faults()).isEmpty();
+        }
+    }
+
+    @Test
+    void aCorruptCopyOfTheFirstVotersIsIgnored() throws Exception {
+        try (var quorum = new OperatedQuorum(root)) {
+            quorum.start(List.of(1));
+            Path copy = quorum.member(1).groupDirectory().resolve("current/raft-meta.bootstrap");
+            quorum.stop(List.of(1));
+            assertThat(copy).exists();
+            Files.write(copy, new byte[0]);
+
+            quorum.founded();
+
+            assertThat(quorum.faults.faults()).isEmpty();
+        }
+    }
+
+    /// Every election stores the voters again, on the new leader and on its follower.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @EnabledOnOs(OS.LINUX)
+    void aVoterWithoutSpaceForTheVotersPauses(boolean dynamic) throws Exception {
+        try (var quorum =
+                new OperatedQuorum(root).foundAt(MoldauVersion.LEVEL_2).founded()) {
+            if (dynamic) {
+                quorum.convertToDynamic();
+            }
+            int leader = quorum.awaitLeader().id;
+            List<Member> others = quorum.running().stream()
+                    .filter(member -> member.id != leader)
+                    .toList();
+            for (Member member : others) {
+                Files.createSymbolicLink(temporary(member), Path.of("/dev/full"));
+            }
+
+            quorum.stop(List.of(leader));
+
+            quorum.await("a pause", () -> others.stream().anyMatch(VoterFilesTest::isPaused) || hasFault(quorum));
+            assertThat(quorum.faults.faults()).isEmpty();
+            for (Member member : others) {
+                Files.deleteIfExists(temporary(member));
+            }
+            quorum.write("needs both");
+            quorum.awaitEverywhere("needs both");
+            assertThat(quorum.faults.faults()).isEmpty();
+        }
+    }
+
+    @Test
+    void anotherFailureToStoreTheVotersIsAFault() throws Exception {
+        try (var quorum = new OperatedQuorum(root).founded()) {
+            for (int id : IDS) {
+                Files.createDirectories(temporary(quorum.member(id)).resolve("obstacle"));
+            }
+
+            quorum.stop(List.of(quorum.awaitLeader().id));
+
+            quorum.await("a fault", () -> hasFault(quorum));
+            assertThat(quorum.faults.faults())
+                    .extracting(FaultHandler.Recording.Fault::where)
+                    .first()
+                    .isEqualTo("storing the voters");
+        }
+    }
+
+    private static Path temporary(Member member) {
+        return member.groupDirectory().resolve("current/raft-meta.conf.tmp");
+    }
+
+    private static boolean isPaused(Member member) {
+        return member.reports(Hazard.METADATA_DISK_STALLED);
+    }
+
+    private static boolean hasFault(OperatedQuorum quorum) {
+        return !quorum.faults.faults().isEmpty();
+    }
+}
