@@ -61,44 +61,44 @@
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
 
     <kafka.version>4.4.0</kafka.version>
-    <kafka.suite.version>4.3.1</kafka.suite.version> <!-- of the test jars that peer-suites runs -->
-    <rabbitmq.client.version>5.25.0</rabbitmq.client.version> <!-- for the benchmark of work queues -->
-    <netty.version>4.2.18.Final</netty.version>
+    <kafka.suite.version>4.3.1</kafka.suite.version> <!-- the last release that published all test jars that peer-suites runs -->
+    <rabbitmq.client.version>5.39.0</rabbitmq.client.version> <!-- for the benchmark of work queues -->
+    <netty.version>4.2.22.Final</netty.version>
     <ratis.version>3.3.1</ratis.version>
-    <protobuf.version>4.36.2</protobuf.version>
-    <protobuf.plugin.version>3.10.3</protobuf.plugin.version> <!-- the last line that runs on Maven 3.8 -->
-    <pcollections.version>4.0.2</pcollections.version>
-    <re2j.version>1.8</re2j.version>
-    <zstd.version>1.5.7-28</zstd.version>
-    <lz4.version>1.14.0</lz4.version>
-    <snappy.version>1.1.10.12</snappy.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <protobuf.plugin.version>5.1.14</protobuf.plugin.version>
+    <pcollections.version>5.0.0</pcollections.version>
+    <re2j.version>1.9</re2j.version>
+    <zstd.version>1.6.0-3</zstd.version>
+    <lz4.version>1.17.1</lz4.version>
+    <snappy.version>1.1.10.13</snappy.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <picocli.version>4.7.7</picocli.version>
-    <jspecify.version>1.0.0</jspecify.version>
-    <nimbus.version>10.10</nimbus.version>
-    <aws.version>2.59.7</aws.version>
-    <jackson.version>2.23.0</jackson.version>
-    <javapoet.version>0.22.0</javapoet.version>
-    <junit.version>5.14.4</junit.version>
+    <jspecify.version>1.0.1</jspecify.version>
+    <nimbus.version>10.11.1</nimbus.version>
+    <aws.version>2.61.10</aws.version>
+    <jackson.version>2.23.1</jackson.version>
+    <javapoet.version>0.23.0</javapoet.version>
+    <junit.version>5.14.5</junit.version> <!-- not 6: moldau-junit is compiled against it, and must work with both -->
     <junit4.version>4.13.2</junit4.version> <!-- one of Kafka's tests asserts by it -->
     <assertj.version>3.27.7</assertj.version>
-    <mockito.version>5.20.0</mockito.version>
+    <mockito.version>5.25.0</mockito.version>
     <hamcrest.version>3.0</hamcrest.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <jol.version>0.17</jol.version>
     <testcontainers.version>2.0.5</testcontainers.version>
-    <kubernetes.version>25.0.0</kubernetes.version> <!-- of the client whose classes hold the schema of Kubernetes 1.34 -->
-    <japicmp.version>0.27.0</japicmp.version>
+    <kubernetes.version>27.0.1</kubernetes.version> <!-- of the client whose classes hold the schema of Kubernetes 1.36 -->
+    <japicmp.version>1.1.0</japicmp.version>
     <!-- Of the projects in docker/tests/src/test/projects. -->
     <junit6.version>6.1.3</junit6.version>
     <spring.boot3.version>3.5.16</spring.boot3.version>
-    <spring.boot4.version>4.2.0</spring.boot4.version>
-    <gson.version>2.13.2</gson.version>
-    <snakeyaml.version>2.5</snakeyaml.version>
-    <errorprone.version>2.52.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <spring.boot4.version>4.2.1</spring.boot4.version>
+    <gson.version>2.15.0</gson.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
   </properties>
 
@@ -188,18 +188,18 @@
       <plugins>
         <plugin><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
-        <plugin><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
-        <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
+        <plugin><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.2.0</version></plugin>
         <plugin><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
-        <plugin><artifactId>maven-assembly-plugin</artifactId><version>3.7.1</version></plugin>
+        <plugin><artifactId>maven-assembly-plugin</artifactId><version>3.8.0</version></plugin>
         <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
-        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.3</version></plugin>
-        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId><version>3.6.1</version></plugin>
+        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.8.1</version></plugin>
+        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId><version>3.9.1</version></plugin>
         <plugin><groupId>org.vafer</groupId><artifactId>jdeb</artifactId><version>1.15</version></plugin>
         <plugin><groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>${protobuf.plugin.version}</version></plugin>
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.15.0</version>
+          <version>3.16.0</version>
           <configuration>
             <release>${maven.compiler.release}</release>
             <parameters>true</parameters>
@@ -208,7 +208,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <forkCount>${moldau.test.forks.busy}</forkCount>
             <argLine>${moldau.jvm.flags} -XX:+UseSerialGC ${moldau.test.jit} ${moldau.test.keys} ${moldau.test.locale} -XX:ReservedCodeCacheSize=160m -Xmx1g -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=${moldau.test.leak.records} -Dio.netty.customResourceLeakDetector=io.moldau.testing.LeakRecorder -Djunit.jupiter.execution.timeout.default=${moldau.test.timeout} ${moldau.test.flags}</argLine>
@@ -221,7 +221,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>${moldau.jvm.flags} -XX:+UseSerialGC ${moldau.test.jit} ${moldau.test.keys} ${moldau.test.locale} -XX:ReservedCodeCacheSize=160m -Xmx1g -Djunit.jupiter.execution.timeout.default=${moldau.test.timeout} ${moldau.test.flags}</argLine>
             <systemPropertyVariables><moldau.part>${moldau.part}</moldau.part></systemPropertyVariables>
@@ -236,7 +236,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <includes><include>src/main/java/**/*.java</include><include>src/test/java/**/*.java</include></includes>
@@ -251,7 +251,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>tools</id>

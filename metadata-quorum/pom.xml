@@ -28,7 +28,7 @@
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
-          <protocVersion>${protobuf.version}</protocVersion>
+          <protoc>${protobuf.version}</protoc>
           <!-- Ratis' third-party jar carries old copies of the well-known .proto files: look into no dependency. -->
           <ignoreProjectDependencies>true</ignoreProjectDependencies>
           <sourceDirectories><sourceDirectory>src/main/proto</sourceDirectory></sourceDirectories>
