@@ -3,8 +3,6 @@ package io.moldau.ops.adopt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.lifecycle.AdoptionCheck;
 import io.moldau.broker.lifecycle.KafkaTakeover;
@@ -51,6 +49,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 class AdoptCommandTest {
 
@@ -98,7 +98,7 @@ class AdoptCommandTest {
         adopt(flags)
                 .required("findings")
                 .forEach(it -> kinds.add(
-                        it.get("severity").asText() + " " + it.get("kind").asText()));
+                        it.get("severity").asString() + " " + it.get("kind").asString()));
         return kinds;
     }
 
@@ -295,7 +295,7 @@ class AdoptCommandTest {
         startMoldau();
         assertThat(adopted().configs().resources()).hasSize(1);
         assertThat(kafka.data.resolve("__cluster_metadata-0")).isRegularFile();
-        assertThat(adopt().get("state").asText()).isEqualTo("started");
+        assertThat(adopt().get("state").asString()).isEqualTo("started");
     }
 
     @Test
@@ -303,7 +303,7 @@ class AdoptCommandTest {
         adopt();
         Files.delete(kafka.data.resolve("moldau-adopted"));
         assertThatThrownBy(this::startMoldau).hasMessageContaining("run 'moldau adopt'");
-        assertThat(adopt().get("state").asText()).isEqualTo("adopted");
+        assertThat(adopt().get("state").asString()).isEqualTo("adopted");
     }
 
     @Test

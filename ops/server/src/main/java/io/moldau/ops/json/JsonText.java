@@ -1,17 +1,17 @@
 package io.moldau.ops.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParseException;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.exc.StreamReadException;
+import tools.jackson.core.json.JsonFactory;
 
 /// Reads a node's JSON responses with Jackson's streaming parser: the reverse of [Json]. Objects become maps in their
 /// order, arrays lists, numbers doubles. Only commands use it, so a node never loads Jackson.
@@ -28,43 +28,41 @@ public final class JsonText {
 
     /// @throws IllegalArgumentException if it is no JSON, with the place where it ends to be some
     public static @Nullable Object read(String text) {
-        try (JsonParser parser = FACTORY.createParser(text)) {
+        try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), text)) {
             try {
                 Object value = value(parser, parser.nextToken());
                 if (parser.nextToken() != null) {
-                    throw new JsonParseException(parser, "more than one value");
+                    throw new StreamReadException(parser, "more than one value");
                 }
                 return value;
-            } catch (IOException e) {
+            } catch (JacksonException e) {
                 throw new IllegalArgumentException(
                         "no JSON from character " + parser.currentLocation().getCharOffset() + " on", e);
             }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 
-    private static @Nullable Object value(JsonParser parser, @Nullable JsonToken token) throws IOException {
+    private static @Nullable Object value(JsonParser parser, @Nullable JsonToken token) {
         return switch (token) {
             case START_OBJECT -> object(parser);
             case START_ARRAY -> array(parser);
-            case VALUE_STRING -> parser.getText();
+            case VALUE_STRING -> parser.getString();
             case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> parser.getDoubleValue();
             case VALUE_TRUE, VALUE_FALSE -> parser.getBooleanValue();
             case VALUE_NULL -> null;
-            case null, default -> throw new JsonParseException(parser, "a value is missing");
+            case null, default -> throw new StreamReadException(parser, "a value is missing");
         };
     }
 
-    private static Map<String, @Nullable Object> object(JsonParser parser) throws IOException {
+    private static Map<String, @Nullable Object> object(JsonParser parser) {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-        for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+        for (String name = parser.nextName(); name != null; name = parser.nextName()) {
             fields.put(name, value(parser, parser.nextToken()));
         }
         return fields;
     }
 
-    private static List<@Nullable Object> array(JsonParser parser) throws IOException {
+    private static List<@Nullable Object> array(JsonParser parser) {
         List<@Nullable Object> values = new ArrayList<>();
         for (JsonToken token = parser.nextToken(); token != JsonToken.END_ARRAY; token = parser.nextToken()) {
             values.add(value(parser, token));

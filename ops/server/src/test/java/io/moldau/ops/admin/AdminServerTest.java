@@ -3,8 +3,6 @@ package io.moldau.ops.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.moldau.broker.NodeServices;
 import io.moldau.broker.NodeView;
 import io.moldau.broker.config.NodeConfig;
@@ -49,6 +47,8 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// The admin listener of a node in this process, as HTTP clients see it.
 class AdminServerTest {
@@ -112,7 +112,7 @@ class AdminServerTest {
 
         // Nothing is described that no answer had.
         List<String> described = new ArrayList<>();
-        description.at("/components/schemas").fieldNames().forEachRemaining(described::add);
+        description.at("/components/schemas").propertyNames().forEach(described::add);
         // A single node has no moves and no drain; BalanceAnswersTest checks these.
         described.removeAll(List.of("Move", "Blocker"));
         assertThat(seen).containsExactlyInAnyOrderElementsOf(described);
@@ -129,7 +129,7 @@ class AdminServerTest {
 
     private static List<String> paths(JsonNode description) {
         List<String> paths = new ArrayList<>();
-        description.get("paths").fieldNames().forEachRemaining(paths::add);
+        description.get("paths").propertyNames().forEach(paths::add);
         return paths;
     }
 
@@ -146,7 +146,7 @@ class AdminServerTest {
     /// Of JSON Schema what the description uses.
     private static void check(String where, JsonNode value, JsonNode schema, JsonNode description, Set<String> seen) {
         if (schema.has("$ref")) {
-            String reference = schema.get("$ref").asText();
+            String reference = schema.get("$ref").asString();
             seen.add(reference.substring(reference.lastIndexOf('/') + 1));
             check(where, value, description.at(reference.substring(1)), description, seen);
             return;
@@ -159,23 +159,23 @@ class AdminServerTest {
         }
         JsonNode type = schema.get("type");
         if (type.isArray()) {
-            assertThat(type.get(1).asText()).isEqualTo("null");
+            assertThat(type.get(1).asString()).isEqualTo("null");
             if (value.isNull()) {
                 return;
             }
             type = type.get(0);
         }
         assertThat(
-                        switch (type.asText()) {
+                        switch (type.asString()) {
                             case "integer" -> value.isIntegralNumber();
                             case "number" -> value.isNumber();
-                            case "string" -> value.isTextual();
+                            case "string" -> value.isString();
                             case "boolean" -> value.isBoolean();
                             case "array" -> value.isArray();
                             case "object" -> value.isObject();
                             default -> throw new AssertionError("type " + type);
                         })
-                .as("%s is a %s: %s", where, type.asText(), value)
+                .as("%s is a %s: %s", where, type.asString(), value)
                 .isTrue();
         if (schema.has("enum")) {
             assertThat(schema.get("enum"))
@@ -202,7 +202,7 @@ class AdminServerTest {
                         seen);
             });
             schema.get("required")
-                    .forEach(name -> assertThat(value.has(name.asText()))
+                    .forEach(name -> assertThat(value.has(name.asString()))
                             .as("%s has %s", where, name)
                             .isTrue());
         }
@@ -411,7 +411,9 @@ class AdminServerTest {
             throws Exception {
         HttpResponse<String> answer = get(client, node, path);
         assertThat(answer.statusCode()).as(path).isEqualTo(status);
-        assertThat(JSON.readTree(answer.body()).get("error").asText()).as(path).contains(reason);
+        assertThat(JSON.readTree(answer.body()).get("error").asString())
+                .as(path)
+                .contains(reason);
     }
 
     @Test

@@ -2,13 +2,13 @@ package io.moldau.ops.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 class BalanceAnswersTest {
 
@@ -20,8 +20,7 @@ class BalanceAnswersTest {
 
         assertThat(description
                         .at("/components/schemas/" + type.getSimpleName() + "/properties")
-                        .fieldNames())
-                .toIterable()
+                        .propertyNames())
                 .containsExactlyElementsOf(Arrays.stream(type.getRecordComponents())
                         .map(RecordComponent::getName)
                         .toList());

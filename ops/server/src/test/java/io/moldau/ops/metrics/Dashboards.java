@@ -1,7 +1,5 @@
 package io.moldau.ops.metrics;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.moldau.testing.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,6 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// The files in `ops/dashboards`.
 public final class Dashboards {
@@ -43,7 +43,7 @@ public final class Dashboards {
         for (String file : FILES) {
             for (JsonNode panel : JSON.readTree(read(file)).get("panels")) {
                 panel.path("targets")
-                        .forEach(target -> all.add(target.get("expr").asText()));
+                        .forEach(target -> all.add(target.get("expr").asString()));
             }
         }
         return all;

@@ -3,8 +3,6 @@ package io.moldau.ops.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.moldau.broker.tls.TestAuthority;
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.testing.Part;
@@ -40,6 +38,8 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// Passwords that can be recognised go into a node by every way there is, and come out by none: not by its log at the
 /// finest level, its metrics, its HTTP interface, its descriptions of settings or its errors.
@@ -200,7 +200,7 @@ class SecretsIT {
             JsonNode description = JSON.readTree(
                     get(http, url + "/api/openapi.json", ADMIN_TOKEN).body());
             var paths = new ArrayList<>(List.of("/", "/console/app.js"));
-            description.get("paths").fieldNames().forEachRemaining(paths::add);
+            description.get("paths").propertyNames().forEach(paths::add);
             assertThat(paths).contains("/metrics", "/api/v1/brokers/{broker}/configs");
             var values = new HashMap<>(Map.of("{broker}", "1", "{partition}", "0", "{group}", "g"));
             values.put("{topic}", "__consumer_offsets");

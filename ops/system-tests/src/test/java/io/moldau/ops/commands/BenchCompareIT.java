@@ -2,8 +2,6 @@ package io.moldau.ops.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
@@ -14,6 +12,8 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// `moldau bench compare` with Moldau as its own peer.
 @RunsIn({Part.CI, Part.BENCH})
@@ -55,7 +55,7 @@ class BenchCompareIT {
         assertThat(json.get("cells")).hasSize(2).allSatisfy(cell -> {
             assertThat(cell.get("rounds"))
                     .extracting(
-                            it -> it.get("broker").asText() + it.get("round").asInt())
+                            it -> it.get("broker").asString() + it.get("round").asInt())
                     .containsExactly("moldau1", "peer1");
             assertThat(cell.get("rounds")).noneMatch(it -> it.has("failure"));
         });
@@ -65,7 +65,7 @@ class BenchCompareIT {
             double other = found.at("/peer/median").asDouble();
             assertThat(moldau).isPositive();
             assertThat(found.get("ratio").asDouble())
-                    .isEqualTo(found.get("better").asText().equals("less") ? other / moldau : moldau / other);
+                    .isEqualTo(found.get("better").asString().equals("less") ? other / moldau : moldau / other);
         }
         try (Stream<Path> left = Files.list(folder)) {
             assertThat(left.map(it -> it.getFileName().toString()))
@@ -101,7 +101,7 @@ class BenchCompareIT {
 
         assertThat(launch.status()).as(launch.error()).isZero();
         JsonNode found = JSON.readTree(launch.out()).get("cells");
-        assertThat(found).extracting(it -> it.get("title").asText()).containsExactlyElementsOf(cells);
+        assertThat(found).extracting(it -> it.get("title").asString()).containsExactlyElementsOf(cells);
         assertThat(measuresWithRatio(found.get(0)))
                 .contains("acknowledged, p99", "end to end, p50", "first minute with JIT: end to end, p99");
         assertThat(found.at("/0/rounds")).hasSize(2).allMatch(it -> it.has("sustained"));
@@ -116,7 +116,7 @@ class BenchCompareIT {
     private static List<String> measuresWithRatio(JsonNode cell) {
         return StreamSupport.stream(cell.get("measures").spliterator(), false)
                 .filter(it -> it.get("ratio").asDouble() > 0)
-                .map(it -> it.get("name").asText())
+                .map(it -> it.get("name").asString())
                 .toList();
     }
 
@@ -140,7 +140,7 @@ class BenchCompareIT {
         assertThat(launch.status()).as(launch.error()).isZero();
         assertThat(JSON.readTree(launch.out()).get("cells"))
                 .allSatisfy(cell -> assertThat(cell.get("measures"))
-                        .as(cell.get("name").asText())
+                        .as(cell.get("name").asString())
                         .isNotEmpty());
     }
 

@@ -2,8 +2,6 @@ package io.moldau.ops.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
@@ -18,6 +16,8 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// `moldau bench` against a node, and what it says against what the node has.
 @RunsIn({Part.CI, Part.BENCH})
@@ -44,7 +44,7 @@ class BenchIT {
             // Those of the warm-up are there too, and not among the measured ones.
             assertThat(inTopic).isGreaterThan(20_000);
             isLatency(produce.get("latencyMs"));
-            assertThat(produced.at("/settings/acks").asText()).isEqualTo("1");
+            assertThat(produced.at("/settings/acks").asString()).isEqualTo("1");
 
             JsonNode consume = result(bench(node, "consume -t mine -n 70000 -w 0 --consumers 2"), "consume");
             assertThat(consume.get("records").asLong())
@@ -97,7 +97,7 @@ class BenchIT {
     private static JsonNode result(JsonNode json, String mode) {
         assertThat(json.get("results")).hasSize(1);
         JsonNode result = json.get("results").get(0);
-        assertThat(result.get("mode").asText()).isEqualTo(mode);
+        assertThat(result.get("mode").asString()).isEqualTo(mode);
         assertThat(result.get("failed").asLong()).isZero();
         double seconds = result.get("seconds").asDouble();
         assertThat(seconds).isPositive();

@@ -3,8 +3,6 @@ package io.moldau.ops.compatibility;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.moldau.broker.TestNode;
 import io.moldau.ops.cli.Tool;
 import io.moldau.testing.Await;
@@ -28,6 +26,8 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// Runs the commands with `--json` against one node, and compares the fields that they print with the released ones.
 @RunsIn(Part.CI)

@@ -1,7 +1,5 @@
 package io.moldau.ops.compatibility;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.moldau.broker.config.BrokerConfigKeys;
 import io.moldau.broker.config.ClientMetricsConfigKeys;
 import io.moldau.broker.config.GroupConfigKeys;
@@ -16,6 +14,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// Metrics and routes are read from their descriptions, which `ScrapeTest` and `AdminServerTest` compare with a node.
 class ReleasedNamesTest {
@@ -95,7 +95,7 @@ class ReleasedNamesTest {
                         .getValue()
                         .path("parameters")
                         .forEach(parameter -> names.add(
-                                route + " parameter " + parameter.path("name").asText()));
+                                route + " parameter " + parameter.path("name").asString()));
                 for (var response : operation.getValue().path("responses").properties()) {
                     JsonNode schema = response.getValue().at("/content/application~1json/schema");
                     addFields(api, schema, route + " " + response.getKey() + " ", Set.of());
@@ -119,7 +119,7 @@ class ReleasedNamesTest {
     /// @param above the references that led here; a schema that contains itself is listed once
     private void addFields(JsonNode api, JsonNode schema, String prefix, Set<String> above) {
         if (schema.has("$ref")) {
-            String reference = schema.get("$ref").asText();
+            String reference = schema.get("$ref").asString();
             var followed = new HashSet<>(above);
             if (followed.add(reference)) {
                 addFields(api, api.at(reference.substring(1)), prefix, followed);

@@ -2,8 +2,6 @@ package io.moldau.ops.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.moldau.common.TopicPartition;
 import io.moldau.metadata.image.ClusterImage;
 import io.moldau.metadata.image.MetadataImage;
@@ -50,6 +48,8 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// What a person does in the console, done by a browser without a window: `clients/js/console_tasks.cjs` has the tasks.
 /// The cluster has three nodes of which one is gone, so a partition is offline and others lack a replica; a group whose
@@ -248,7 +248,7 @@ class ConsoleIT {
             }
         }
         for (int node : List.of(1, 2)) {
-            assertThat(get(node, "groups/flink").get("lagSeconds").asText()).isEqualTo("0");
+            assertThat(get(node, "groups/flink").get("lagSeconds").asString()).isEqualTo("0");
             assertThat(get(node, "groups/wordcount").at("/members/0/partitions").asInt())
                     .isEqualTo(1);
         }
@@ -283,11 +283,11 @@ class ConsoleIT {
                     JsonNode members = group.get("members");
                     return String.join(
                             " ",
-                            group.get(id).asText(),
-                            group.get("type").asText(),
-                            group.get("state").asText(),
-                            members.isArray() ? Integer.toString(members.size()) : members.asText(),
-                            group.get(lag).asText());
+                            group.get(id).asString(),
+                            group.get("type").asString(),
+                            group.get("state").asString(),
+                            members.isArray() ? Integer.toString(members.size()) : members.asString("null"),
+                            group.get(lag).asString("null"));
                 })
                 .toList();
     }

@@ -2,8 +2,6 @@ package io.moldau.ops.groups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.moldau.ops.metrics.Scrape;
 import io.moldau.ops.node.Ran;
 import io.moldau.ops.node.ThreeNodes;
@@ -33,6 +31,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// The command, the console and the metrics agree on the records of a work queue whose partitions have three leaders.
 @RunsIn({Part.CI, Part.QUEUES})

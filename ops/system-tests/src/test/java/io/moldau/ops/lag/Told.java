@@ -1,7 +1,5 @@
 package io.moldau.ops.lag;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.moldau.ops.metrics.Scrape;
 import java.io.IOException;
 import java.net.URI;
@@ -15,6 +13,8 @@ import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// What a node told of all groups it coordinates, by one of its two ways.
 ///
@@ -104,7 +104,7 @@ record Told(int node, long atMs, long answeredMs, Map<Place, Lag> lags) {
             Map<Place, Lag> lags = new HashMap<>();
             for (JsonNode one : root.path("partitions")) {
                 var partition = new TopicPartition(
-                        one.path("topic").asText(), one.path("partition").asInt());
+                        one.path("topic").asString(), one.path("partition").asInt());
                 lags.put(
                         new Place(group, partition),
                         new Lag(

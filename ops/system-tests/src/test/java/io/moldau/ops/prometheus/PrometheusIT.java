@@ -2,8 +2,6 @@ package io.moldau.ops.prometheus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.moldau.ops.chaos.cluster.ClusterPlan;
 import io.moldau.ops.chaos.cluster.ClusterProcesses;
 import io.moldau.ops.chaos.cluster.NodeHandle;
@@ -43,6 +41,8 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// Debian's Prometheus scrapes three nodes that clients use, and has values for every query of the dashboards; and the
 /// alert rules are sound.
@@ -103,7 +103,7 @@ class PrometheusIT {
                 List<String> silent = new ArrayList<>();
                 for (String query : Dashboards.panelQueries()) {
                     JsonNode answer = query(client, api, filled(query));
-                    assertThat(answer.path("status").asText())
+                    assertThat(answer.path("status").asString())
                             .as("%s: %s", query, answer)
                             .isEqualTo("success");
                     if (!hasValue(answer) && RARE.stream().noneMatch(query::contains)) {
@@ -112,7 +112,7 @@ class PrometheusIT {
                 }
                 assertThat(silent).as("queries without a value").isEmpty();
                 for (String query : Dashboards.alertQueries()) {
-                    assertThat(query(client, api, query).path("status").asText())
+                    assertThat(query(client, api, query).path("status").asString())
                             .as(query)
                             .isEqualTo("success");
                 }
@@ -128,7 +128,7 @@ class PrometheusIT {
     /// One that is a number.
     private static boolean hasValue(JsonNode answer) {
         return StreamSupport.stream(answer.at("/data/result").spliterator(), false)
-                .anyMatch(series -> !series.at("/value/1").asText().equals("NaN"));
+                .anyMatch(series -> !series.at("/value/1").asString().equals("NaN"));
     }
 
     private Process start(String program, List<NodeHandle> nodes, int port) throws IOException {
@@ -242,10 +242,10 @@ class PrometheusIT {
                 .toList();
         assertThat(all).hasSize(Dashboards.alertQueries().size());
         assertThat(all).allSatisfy(rule -> {
-            assertThat(rule.get("health").asText()).as("%s", rule).isEqualTo("ok");
+            assertThat(rule.get("health").asString()).as("%s", rule).isEqualTo("ok");
             // A node that does what it should sets off none.
-            if (!rule.at("/labels/severity").asText().equals("info")) {
-                assertThat(rule.get("state").asText()).as("%s", rule).isNotEqualTo("firing");
+            if (!rule.at("/labels/severity").asString().equals("info")) {
+                assertThat(rule.get("state").asString()).as("%s", rule).isNotEqualTo("firing");
             }
         });
     }

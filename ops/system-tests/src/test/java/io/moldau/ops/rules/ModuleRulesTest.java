@@ -169,7 +169,7 @@ class ModuleRulesTest {
             .resideOutsideOfPackages("io.moldau.broker.sasl", "io.moldau.ops.json", "io.moldau.wire.generator..")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage("com.nimbusds..", "com.fasterxml..")
+            .resideInAnyPackage("com.nimbusds..", "tools.jackson..", "com.fasterxml..")
             .because("a default node starts without loading them");
 
     @ArchTest

@@ -3,8 +3,6 @@ package io.moldau.ops.safety;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.moldau.broker.Node;
 import io.moldau.broker.NodeServices;
 import io.moldau.broker.TestNode;
@@ -35,6 +33,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// `moldau quorum recover` on nodes in this process. [QuorumRecoveryIT] has replicas, load and real processes.
 class QuorumRecoveryTest {
@@ -82,9 +82,9 @@ class QuorumRecoveryTest {
             JsonNode result = new ObjectMapper().readTree(succeed(recover + " " + copy + " --confirm --json"));
             assertThat(result.get("sources"))
                     .filteredOn(source -> source.get("used").asBoolean())
-                    .extracting(source -> source.get("kind").asText())
+                    .extracting(source -> source.get("kind").asString())
                     .containsExactly("broker");
-            assertThat(Path.of(result.get("keptDirectory").asText())).isNotEmptyDirectory();
+            assertThat(Path.of(result.get("keptDirectory").asString())).isNotEmptyDirectory();
 
             try (TestNode _ = controller(2, fresh)) {
                 Await.whileTrue(() -> !raises(broker, Hazard.RECOVERY_UNFINISHED));

@@ -2,7 +2,6 @@ package io.moldau.ops.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.moldau.ops.chaos.cluster.ClusterProcesses;
 import io.moldau.ops.node.Ran;
 import io.moldau.ops.safety.TextClients;
@@ -22,6 +21,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import tools.jackson.databind.ObjectMapper;
 
 /// A tiered topic, a trashed topic, a work queue and a member of a KIP-848 group: how one release writes them, and how
 /// another checks them. The archives get older, so nothing in them may expire.

@@ -1,17 +1,16 @@
 package io.moldau.wire.generator;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.moldau.wire.generator.MessageSchema.Kind;
 import io.moldau.wire.generator.MessageSchema.StructSchema;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.json.JsonReadFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 /// Reads one schema: JSON with `//` comments.
 ///
@@ -48,14 +47,14 @@ final class SchemaReader {
             "zeroCopy");
 
     private final ObjectMapper json =
-            JsonMapper.builder().enable(JsonParser.Feature.ALLOW_COMMENTS).build();
+            JsonMapper.builder().enable(JsonReadFeature.ALLOW_JAVA_COMMENTS).build();
 
     /// Parses the text of the schema file called `source`.
     MessageSchema read(String source, String text) {
         try {
             return message(json.readTree(text));
-        } catch (IOException e) {
-            throw new UncheckedIOException(source + " is not JSON", e);
+        } catch (JacksonException e) {
+            throw new SchemaException(source + " is not JSON: " + e.getMessage());
         } catch (SchemaException e) {
             throw new SchemaException(source + ": " + e.getMessage());
         }
@@ -68,13 +67,13 @@ final class SchemaReader {
             structs.add(new StructSchema(
                     required(common, "name"),
                     VersionRange.parse(required(common, "versions")),
-                    common.path("about").asText(""),
+                    common.path("about").asString(""),
                     fields(common, structs)));
         }
         var fields = fields(node, structs);
         var listeners = new ArrayList<String>();
-        node.path("listeners").forEach(listener -> listeners.add(listener.asText()));
-        var flexible = node.path("flexibleVersions").asText("none");
+        node.path("listeners").forEach(listener -> listeners.add(listener.asString()));
+        var flexible = node.path("flexibleVersions").asString("none");
         var schema = new MessageSchema(
                 required(node, "name"),
                 kind(required(node, "type")),
@@ -83,7 +82,7 @@ final class SchemaReader {
                 VersionRange.parse(flexible),
                 node.path("latestVersionUnstable").asBoolean(false),
                 List.copyOf(listeners),
-                node.path("about").asText(""),
+                node.path("about").asString(""),
                 fields,
                 List.copyOf(structs));
         checkStructs(schema, schema.fields());
@@ -109,7 +108,7 @@ final class SchemaReader {
             refuseUnknown(node, FIELD_ATTRIBUTES);
             var name = required(node, "name");
             var type = FieldType.parse(required(node, "type"));
-            var tagged = VersionRange.parse(node.path("taggedVersions").asText("none"));
+            var tagged = VersionRange.parse(node.path("taggedVersions").asString("none"));
             var versions = node.has("versions") ? VersionRange.parse(required(node, "versions")) : tagged;
             var structName = structName(type);
             if (node.has("fields")) {
@@ -117,19 +116,19 @@ final class SchemaReader {
                     throw new SchemaException("field " + name + " lists fields but its type is no struct");
                 }
                 structs.add(new StructSchema(
-                        structName, versions, node.path("about").asText(""), fields(node, structs)));
+                        structName, versions, node.path("about").asString(""), fields(node, structs)));
             }
             fields.add(new FieldSchema(
                     name,
                     type,
                     versions,
-                    VersionRange.parse(node.path("nullableVersions").asText("none")),
+                    VersionRange.parse(node.path("nullableVersions").asString("none")),
                     tagged,
                     node.path("tag").asInt(-1),
                     node.path("ignorable").asBoolean(false),
-                    node.has("default") ? node.path("default").asText() : null,
+                    node.has("default") ? node.path("default").asString("null") : null,
                     node.has("flexibleVersions") ? VersionRange.parse(required(node, "flexibleVersions")) : null,
-                    node.path("about").asText("")));
+                    node.path("about").asString("")));
         }
         return List.copyOf(fields);
     }
@@ -154,16 +153,16 @@ final class SchemaReader {
     private static String required(JsonNode node, String attribute) {
         if (!node.hasNonNull(attribute)) {
             throw new SchemaException("attribute '" + attribute + "' is missing in "
-                    + node.path("name").asText("the message"));
+                    + node.path("name").asString("the message"));
         }
-        return node.path(attribute).asText();
+        return node.path(attribute).asString();
     }
 
     private static void refuseUnknown(JsonNode node, Set<String> known) {
-        node.fieldNames().forEachRemaining(attribute -> {
+        node.propertyNames().forEach(attribute -> {
             if (!known.contains(attribute)) {
                 throw new SchemaException("unknown attribute '" + attribute + "' in "
-                        + node.path("name").asText());
+                        + node.path("name").asString());
             }
         });
     }

@@ -1,9 +1,9 @@
 package io.moldau.ops.parity.protocol;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import tools.jackson.databind.JsonNode;
 
 /// A decoded response.
 record Answer(JsonNode json) {
@@ -11,12 +11,12 @@ record Answer(JsonNode json) {
     /// The first field of this name, at any depth.
     String get(String field) {
         return Objects.requireNonNull(json.findValue(field), () -> "There is no " + field + " in " + json)
-                .asText();
+                .asString();
     }
 
     /// Whether any field of this name has the value.
     boolean has(String field, Object value) {
-        return json.findValuesAsText(field).contains(value.toString());
+        return json.findValuesAsString(field).contains(value.toString());
     }
 
     /// The number of elements in all lists of this name.
@@ -38,7 +38,7 @@ record Answer(JsonNode json) {
     private static void collectErrors(JsonNode node, Set<String> into) {
         node.properties().stream()
                 .filter(it -> Messages.isErrorCode(it.getKey()))
-                .forEach(it -> into.add(it.getValue().asText()));
+                .forEach(it -> into.add(it.getValue().asString()));
         node.forEach(child -> collectErrors(child, into));
     }
 }

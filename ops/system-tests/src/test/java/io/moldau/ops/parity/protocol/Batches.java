@@ -1,6 +1,5 @@
 package io.moldau.ops.parity.protocol;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.stream.IntStream;
@@ -10,6 +9,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
+import tools.jackson.databind.JsonNode;
 
 /// Record batches from JSON, and as text.
 final class Batches {
@@ -30,7 +30,7 @@ final class Batches {
         MemoryRecords batch = MemoryRecords.withRecords(
                 RecordBatch.MAGIC_VALUE_V2,
                 0,
-                Compression.of(json.path("codec").asText("none")).build(),
+                Compression.of(json.path("codec").asString("none")).build(),
                 TimestampType.CREATE_TIME,
                 json.path("producer").asLong(-1),
                 (short) json.path("epoch").asInt(-1),

@@ -1,6 +1,5 @@
 package io.moldau.ops.parity.protocol;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -9,6 +8,7 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /// Flattens an answer to paths with values, such as `topics[$name].partitions[0].errorCode`.
 ///
@@ -74,27 +74,32 @@ record Fields(Set<String> masked, UnaryOperator<String> aliases) {
                 add(path + "[" + key + (key.isEmpty() || number > 1 ? "#" + number : "") + "]", field, element, into);
             }
         } else if (value.isArray()) {
-            Stream<String> texts = value.valueStream().map(JsonNode::asText).map(aliases);
+            Stream<String> texts = value.valueStream().map(Fields::text).map(aliases);
             into.put(
                     path,
                     (ORDERED.contains(field) ? texts : texts.sorted()).toList().toString());
         } else {
-            into.put(path, aliases.apply(value.asText()));
+            into.put(path, aliases.apply(text(value)));
         }
     }
 
     private String identify(JsonNode element) {
         return IDENTIFIERS.stream()
                 .filter(field -> element.hasNonNull(field) && !masked.contains(field))
-                .map(field -> aliases.apply(element.get(field).asText()))
+                .map(field -> aliases.apply(element.get(field).asString()))
                 .findFirst()
                 .orElse("");
     }
 
+    /// Null must differ from an empty string, which is what Jackson makes of it.
+    private static String text(JsonNode value) {
+        return value.isNull() ? "null" : value.asString();
+    }
+
     private static boolean isSet(String field, JsonNode value) {
         String none = field.equals("sessionId") ? "0" : "-1";
-        return value.isContainerNode()
+        return value.isContainer()
                 ? !value.isEmpty()
-                : !Set.of("null", "", none).contains(value.asText());
+                : !Set.of("null", "", none).contains(text(value));
     }
 }

@@ -2,14 +2,6 @@ package io.moldau.ops.parity.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.json.JsonReadFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
-import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
@@ -31,13 +23,21 @@ import org.apache.kafka.common.protocol.types.Schema;
 import org.apache.kafka.common.protocol.types.TaggedFields;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.json.JsonReadFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /// Converts between JSON and Kafka's message classes in one version. Fields that the version lacks are left out, so one
 /// text serves all versions. Bytes are hexadecimal, error codes go by name, and records are those of [Batches].
 record Messages(short version) {
 
     static final JsonMapper JSON = JsonMapper.builder()
-            .enable(JsonReadFeature.ALLOW_UNQUOTED_FIELD_NAMES, JsonReadFeature.ALLOW_SINGLE_QUOTES)
+            .enable(JsonReadFeature.ALLOW_UNQUOTED_PROPERTY_NAMES, JsonReadFeature.ALLOW_SINGLE_QUOTES)
             .build();
 
     ApiMessage request(ApiKeys api, String json) {
@@ -45,7 +45,7 @@ record Messages(short version) {
             ApiMessage request = api.messageType.newRequest();
             fill(request, JSON.readTree(json));
             return request;
-        } catch (IOException | ReflectiveOperationException e) {
+        } catch (JacksonException | ReflectiveOperationException e) {
             throw new AssertionError("This is no request of " + api + ": " + json, e);
         }
     }
@@ -95,9 +95,9 @@ record Messages(short version) {
             return message;
         }
         return switch (kind.getSimpleName()) {
-            case "Uuid" -> Uuid.fromString(json.asText());
-            case "byte[]" -> HexFormat.of().parseHex(json.asText());
-            case "ByteBuffer" -> ByteBuffer.wrap(HexFormat.of().parseHex(json.asText()));
+            case "Uuid" -> Uuid.fromString(json.asString());
+            case "byte[]" -> HexFormat.of().parseHex(json.asString());
+            case "ByteBuffer" -> ByteBuffer.wrap(HexFormat.of().parseHex(json.asString()));
             case "BaseRecords" -> Batches.of(json);
             default -> JSON.convertValue(json, kind);
         };
@@ -122,9 +122,9 @@ record Messages(short version) {
                 }
                 yield array;
             }
-            case MemoryRecords records -> TextNode.valueOf(Batches.describe(records));
-            case byte[] bytes -> TextNode.valueOf(HexFormat.of().formatHex(bytes));
-            default -> TextNode.valueOf(value.toString());
+            case MemoryRecords records -> StringNode.valueOf(Batches.describe(records));
+            case byte[] bytes -> StringNode.valueOf(HexFormat.of().formatHex(bytes));
+            default -> StringNode.valueOf(value.toString());
         };
     }
 

@@ -3,7 +3,6 @@ package io.moldau.ops.parity.protocol;
 import static org.apache.kafka.common.protocol.ApiKeys.FIND_COORDINATOR;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.moldau.ops.chaos.cluster.NodePlan;
 import io.moldau.ops.parity.Cluster;
 import io.moldau.ops.parity.Observations;
@@ -21,6 +20,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiKeys;
+import tools.jackson.databind.node.ArrayNode;
 
 /// One telling of a story. The first round uses the highest version of each API, and each further round the next lower
 /// one, until every API that the story observes has had its lowest. Owned by the script's thread.
