@@ -27,6 +27,11 @@ final class DocumentedMetrics {
             counter("jvm_gc_memory_promoted_bytes_total", "Bytes that went to the old generation."),
             gauge("jvm_memory_committed_bytes", "Memory the JVM has of the system, by area.", "area", "id"),
             gauge("jvm_memory_max_bytes", "What it may take, -1 without a bound.", "area", "id"),
+            gauge(
+                    "jvm_memory_used_after_last_gc_bytes",
+                    "Memory in use after the last garbage collection of that pool.",
+                    "area",
+                    "id"),
             gauge("jvm_memory_used_bytes", "What it uses of it.", "area", "id"),
             gauge("jvm_threads_daemon_threads", "Daemon threads."),
             gauge("jvm_threads_live_threads", "Threads."),
