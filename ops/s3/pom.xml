@@ -24,7 +24,17 @@
     <plugins>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
-        <executions><execution><id>test-jar</id><goals><goal>test-jar</goal></goals></execution></executions>
+        <executions>
+          <execution>
+            <id>default-jar</id>
+            <configuration>
+              <!-- S3Module loads the jars that this manifest names. It changes with the versions in the root pom. -->
+              <forceCreation>true</forceCreation>
+              <archive><manifest><addClasspath>true</addClasspath><useUniqueVersions>false</useUniqueVersions></manifest></archive>
+            </configuration>
+          </execution>
+          <execution><id>test-jar</id><goals><goal>test-jar</goal></goals></execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

@@ -31,6 +31,8 @@
           <execution>
             <id>default-jar</id>
             <configuration>
+              <!-- The manifest changes with the versions in the root pom, which the plugin does not check. -->
+              <forceCreation>true</forceCreation>
               <archive>
                 <manifest>
                   <!-- This manifest is the class path of a node, in one fixed order. -->

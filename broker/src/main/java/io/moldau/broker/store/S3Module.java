@@ -59,8 +59,9 @@ final class S3Module {
     private static ClassLoader besideBroker(ClassLoader parent) throws IOException, URISyntaxException {
         URL jar = S3Module.class.getProtectionDomain().getCodeSource().getLocation();
         var jars = new ArrayList<URL>();
+        // Its manifest names the SDK's jars. An archive that is unpacked over another leaves older ones beside them.
         try (DirectoryStream<Path> files =
-                Files.newDirectoryStream(Path.of(jar.toURI()).resolveSibling("s3"), "*.jar")) {
+                Files.newDirectoryStream(Path.of(jar.toURI()).resolveSibling("s3"), "moldau-s3-*.jar")) {
             for (Path file : files) {
                 jars.add(file.toUri().toURL());
             }
