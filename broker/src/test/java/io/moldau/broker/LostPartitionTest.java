@@ -262,10 +262,8 @@ class LostPartitionTest {
         assertThat(values(new OffsetAndMetadata(2, Optional.of(0), ""), 1)).startsWith("new 0");
     }
 
-    @ParameterizedTest
-    @CsvSource({"LEVEL_13", "LEVEL_14"})
-    void itsTieredRecordsDoNotReturnAtAnElection(MoldauVersion recovered) throws Exception {
-        level = recovered;
+    @Test
+    void itsTieredRecordsDoNotReturnAtAnElection() throws Exception {
         addAPartitionAfterACopy(Map.of("remote.storage.enable", "true", "local.retention.ms", "1"));
         send("old 0");
         Await.until("the upload", WAIT, () -> pointer() instanceof TierPointer tier && tier.hasRecords());

@@ -46,7 +46,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// The controller is restored from a copy that predates the last uploads to the tier.
 @RunsIn(Part.CI)
@@ -413,88 +412,6 @@ class RestoredTierTest {
         writeToTier(ORDERS);
 
         assertThat(keys()).isEqualTo(keysFrom(8));
-    }
-
-    @ParameterizedTest(name = "the quorum is recovered: {0}")
-    @ValueSource(booleans = {false, true})
-    void aTierThatTheMetadataLacksIsRebuiltOnceTieringIsEnabledAgain(boolean recovered) throws Exception {
-        enableTieringAfterACopy("other");
-        restore();
-        if (recovered) {
-            recoverQuorum();
-        }
-
-        enableTieringAndAwaitAnUpload();
-
-        assertThat(keys()).isEqualTo(keysFrom(0));
-    }
-
-    @Test
-    void aTierUnderALostStoreIdIsRebuiltFromACopyOfItsObjects() throws Exception {
-        enableTieringAfterACopy();
-        Path objects = piecesOfOrders().getFirst().getParent().getParent();
-        restore();
-        try (Admin admin = admin()) {
-            admin.createTopics(List.of(tiered("other"))).all().get();
-        }
-        written = 0;
-        writeToTier(new TopicPartition("other", 0));
-        Path store = objects("marker").stream()
-                .map(Path::getParent)
-                .filter(it -> !objects.startsWith(it))
-                .findAny()
-                .orElseThrow();
-
-        AcceptedMetadataTest.copy(objects, store.resolve(objects.getFileName()));
-        enableTieringAndAwaitAnUpload();
-
-        assertThat(keys()).isEqualTo(keysFrom(0));
-    }
-
-    @Test
-    void aLogThatNeverHadATierKeepsItsStartWhenTieringIsEnabledAfterARecovery() throws Exception {
-        createOrdersWithoutTiering("other");
-        for (int i = 0; i < 3; i++) {
-            send(ORDERS);
-        }
-        deleteRecordsBefore(2);
-        recoverQuorum();
-
-        enableTieringAndAwaitAnUpload();
-
-        assertThat(keys()).isEqualTo(keysFrom(2));
-    }
-
-    /// An unfinished recovery deletes no local segments, so [#writeToTier] would wait in vain.
-    private void enableTieringAndAwaitAnUpload() throws Exception {
-        alter(tiered("orders").configs());
-        for (int i = 0; i < 5; i++) {
-            send(ORDERS);
-        }
-        Await.until("the upload", WAIT, () -> pointer().endOffset() >= written - 2);
-    }
-
-    private void enableTieringAfterACopy(String... tieredTopics) throws Exception {
-        createOrdersWithoutTiering(tieredTopics);
-        stop();
-        AcceptedMetadataTest.copy(data.resolve("node-9"), data.resolve("backup"));
-        cluster.start();
-        alter(tiered("orders").configs());
-        writeToTier(ORDERS);
-    }
-
-    private void createOrdersWithoutTiering(String... tieredTopics) throws Exception {
-        cluster = cluster(1).start();
-        try (Admin admin = admin()) {
-            admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1)))
-                    .all()
-                    .get();
-            for (String topic : tieredTopics) {
-                admin.createTopics(List.of(tiered(topic))).all().get();
-                writeToTier(new TopicPartition(topic, 0));
-            }
-        }
-        written = 0;
     }
 
     private void writeFirst(String firstTopic, int deleteDelayMs) throws Exception {

@@ -29,8 +29,8 @@ public record PartitionTier(Partition partition) {
         return partition.settings().tier().pointer(partition.topicPartition().partition());
     }
 
-    /// Whether the pointer may be from restored metadata, so that the store has later pieces. Without a pointer, the
-    /// leader looks for those before it commits the first.
+    /// Whether the pointer may be from restored metadata, so that the store has later pieces. A partition that has no
+    /// pointer yet is not rebuilt.
     @SuppressWarnings("ReferenceEquality") // A committed pointer can equal NONE.
     static boolean mayBeRestored(TierPointer tier, int leaderEpoch) {
         return leaderEpoch >= EpochGenerations.MIN_SKIP && tier != TierPointer.NONE;

@@ -22,7 +22,6 @@ import io.moldau.log.store.StoreException;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TierPointer;
 import io.moldau.metadata.message.CommitTierRequest;
-import io.moldau.metadata.partition.EpochGenerations;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -151,7 +150,7 @@ final class TierLeader {
         TierPointer tier = settings.pointers().get(partition.topicPartition().partition());
         if (tier == null) {
             // The pointer precedes the first object, so that the topic's deletion finds all objects.
-            commit = tiers.commitStart(partition, leaderEpoch, firstStart(image));
+            commit = tiers.commitStart(partition, leaderEpoch, partition.logStartOffset());
             return false;
         }
         if (proposed != null && proposed.generation() > tier.generation()) {
@@ -207,23 +206,13 @@ final class TierLeader {
         }
     }
 
-    /// 0 if restored metadata lacks the whole tier. The next step then rebuilds it, or commits the local start.
-    private long firstStart(MetadataImage image) throws StoreException {
-        long start = partition.logStartOffset();
-        if (start == 0 || leaderEpoch < EpochGenerations.MIN_SKIP) {
-            return start;
-        }
-        var stored = new TierRebuild(tiers.objects(), tiers.prefix(partition), TierPointer.NONE, List.of());
-        return stored.hasLaterManifest(name -> predatesRestore(name, image)) ? 0 : start;
-    }
-
     /// So that the empty partition needs no store for its next election, even if all its brokers restart.
     private boolean commitsEmptyStore(TierPointer tier) throws StoreException {
         if (foundLaterManifest || tier.endOffset() > 0 || !partition.tier().lacksCommittedCheck(leaderEpoch)) {
             return false;
         }
         foundLaterManifest =
-                new TierRebuild(tiers.objects(), tiers.prefix(partition), tier, List.of()).hasLaterManifest(_ -> true);
+                new TierRebuild(tiers.objects(), tiers.prefix(partition), tier, List.of()).hasLaterManifest();
         if (!foundLaterManifest) {
             send(new TierPointer(tier.generation() + 1, tier.startOffset(), 0, leaderEpoch, 0, tier.manifest()));
         }

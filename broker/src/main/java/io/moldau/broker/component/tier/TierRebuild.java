@@ -137,8 +137,8 @@ record TierRebuild(ObjectStore objects, String prefix, TierPointer known, List<P
         }
     }
 
-    boolean hasLaterManifest(Predicate<String> eligible) throws StoreException {
-        return !laterManifests(names(), eligible).isEmpty();
+    boolean hasLaterManifest() throws StoreException {
+        return !laterManifests(names(), _ -> true).isEmpty();
     }
 
     private Set<String> names() throws StoreException {

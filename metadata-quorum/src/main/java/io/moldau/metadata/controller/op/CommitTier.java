@@ -18,7 +18,6 @@ import io.moldau.metadata.record.PartitionTierRecord;
 import io.moldau.metadata.record.RemovedTierRecord;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
 /// Changes the metadata of tiered storage. This is the fence: a deposed leader can upload, but never commit.
 public final class CommitTier {
@@ -63,7 +62,7 @@ public final class CommitTier {
                 Uuid topicId = MetadataRecords.uuid(start.getTopicId());
                 TierPointer current = ledBySender(image, request, start);
                 boolean isFirst = !image.tiers().pointers(topicId).containsKey(start.getPartitionId());
-                record.setPartitionTier((isFirst ? first(image, topicId, start.getPartitionId()) : current)
+                record.setPartitionTier((isFirst ? first(request.getLeaderEpoch()) : current)
                         .startingAt(start.getStartOffset())
                         .toRecord(topicId, start.getPartitionId()));
             }
@@ -77,16 +76,11 @@ public final class CommitTier {
     }
 
     /// After older metadata was brought back, the store may have manifests of a partition of this number that was
-    /// lost. They must not look like later ones of this tier, so its generations skip with the epochs. Its own
-    /// manifests must, so they skip only to its first epoch where that is stored.
-    private static TierPointer first(MetadataImage image, Uuid topicId, int index) {
-        PartitionRegistration partition = Objects.requireNonNull(image.topics().partition(topicId, index));
-        int epoch = image.features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_14)
-                ? partition.history().firstEpoch()
-                : partition.leaderEpoch();
-        return epoch < EpochGenerations.MIN_SKIP
+    /// lost. They must not look like later ones of this tier, so its generations skip with the epochs.
+    private static TierPointer first(int leaderEpoch) {
+        return leaderEpoch < EpochGenerations.MIN_SKIP
                 ? TierPointer.NONE
-                : new TierPointer((long) epoch << GENERATION_BITS, 0, 0, -1, 0, "");
+                : new TierPointer((long) leaderEpoch << GENERATION_BITS, 0, 0, -1, 0, "");
     }
 
     private static TierPointer ledBySender(MetadataImage image, CommitTierRequest request, PartitionTierRecord of) {
