@@ -51,6 +51,7 @@ public final class QuorumDirectory {
     private volatile MoldauVersion stamp = MoldauVersion.OLDEST;
 
     private boolean stampFailing;
+    private boolean voterUnstored;
 
     private QuorumDirectory(Path path, Uuid clusterId, int nodeId, Uuid directoryId, boolean opened, boolean voter) {
         this.path = path;
@@ -260,10 +261,13 @@ public final class QuorumDirectory {
         return voter;
     }
 
-    void markVoter(boolean now) throws IOException {
-        if (voter != now) {
+    /// If the write fails, the change holds in memory, and the next call writes again.
+    synchronized void markVoter(boolean now) throws IOException {
+        if (voter != now || voterUnstored) {
             voter = now;
+            voterUnstored = true;
             store();
+            voterUnstored = false;
         }
     }
 

@@ -91,6 +91,9 @@ final class RaftFiles {
             long term = Math.max(
                     Math.max(log.lastTerm(), mark == null ? 0 : mark.term()), snapshot == null ? 0 : snapshot.term());
             restoreVote(current.resolve("raft-meta"), term);
+            if (log.first() == 0) {
+                deleteEmptyVoters();
+            }
             restoreVoters();
             // Ratis' copy of the first voters. It would refuse a corrected list of voters, or a corrupt copy.
             Files.deleteIfExists(current.resolve("raft-meta.bootstrap"));
@@ -263,7 +266,7 @@ final class RaftFiles {
         voteMark.write(new VoteMark.Vote(term, ""));
         writeVote(current.resolve("raft-meta"), new Vote(term, ""));
         sealVoters(term, index, configuration);
-        DurableFiles.replace(current.resolve("raft-meta.conf"), Objects.requireNonNull(voters.read()));
+        DurableFiles.replace(votersFile(), Objects.requireNonNull(voters.read()));
     }
 
     // ---- vote
@@ -334,9 +337,7 @@ final class RaftFiles {
     /// The voters that were last known to be committed; empty if there are none yet. Changes nothing.
     List<Voter> storedVoters() throws IOException {
         ByteBuffer sealed = voters.read();
-        LogEntryProto stored = sealed == null
-                ? readVoters(group.resolve("current").resolve("raft-meta.conf"))
-                : LogEntryProto.parseFrom(sealed);
+        LogEntryProto stored = sealed == null ? readVoters(votersFile()) : LogEntryProto.parseFrom(sealed);
         return stored == null
                 ? List.of()
                 : ProtoUtils.toRaftPeers(stored.getConfigurationEntry().getPeersList()).stream()
@@ -344,8 +345,19 @@ final class RaftFiles {
                         .toList();
     }
 
+    /// A full disk at the first election leaves an empty file and no mark. A log from entry 0 on has all voters.
+    private void deleteEmptyVoters() throws IOException {
+        if (voters.read() == null && StrictFiles.exists(votersFile()) && Files.size(votersFile()) == 0) {
+            Files.delete(votersFile());
+        }
+    }
+
+    private Path votersFile() {
+        return group.resolve("current").resolve("raft-meta.conf");
+    }
+
     void restoreVoters() throws IOException {
-        Path file = group.resolve("current").resolve("raft-meta.conf");
+        Path file = votersFile();
         ByteBuffer sealed = voters.read();
         LogEntryProto written = readVoters(file);
         if (sealed == null) {

@@ -472,6 +472,7 @@ public final class RatisQuorum implements MetadataQuorum {
         if (!member.closing) {
             lifecycle.pauseIfWriteFailed();
             lifecycle.raiseStamp();
+            role.retryVoterMark();
             role.reopenIfExpired();
         }
         RaftServer.Division own = member.division;

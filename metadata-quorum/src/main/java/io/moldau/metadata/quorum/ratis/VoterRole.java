@@ -1,6 +1,7 @@
 package io.moldau.metadata.quorum.ratis;
 
 import io.moldau.common.FaultHandler;
+import io.moldau.common.FullDisk;
 import io.moldau.common.MoldauVersion;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.image.MetadataPosition;
@@ -271,19 +272,33 @@ final class VoterRole implements RatisLifecycle.Owner {
         }
         boolean isMember = own.getRaftConf().getPeer(member.selfId) != null;
         quorumWatch.votersAre(StoredVoters.mismatch(reads.state().voters(), parts.fixedVoters()));
+        if (isMember && own.getRaftConf().getPreviousPeers().isEmpty() && !directory.isVoter()) {
+            LOG.info("this controller is a voter now: {}", member.selfId);
+            markVoter(true);
+        } else if (!isMember
+                && !invited
+                && directory.isVoter()
+                && own.getRaftConf().getPreviousPeers().isEmpty()
+                && own.getInfo().getLastAppliedIndex() >= own.getRaftConf().getLogEntryIndex()) {
+            retire();
+        }
+    }
+
+    /// Once a second.
+    void retryVoterMark() {
+        markVoter(directory.isVoter());
+    }
+
+    /// A full disk only delays the write: a start copes with an outdated mark, as after a crash just before it.
+    private void markVoter(boolean voter) {
         try {
-            if (isMember && own.getRaftConf().getPreviousPeers().isEmpty() && !directory.isVoter()) {
-                LOG.info("this controller is a voter now: {}", member.selfId);
-                directory.markVoter(true);
-            } else if (!isMember
-                    && !invited
-                    && directory.isVoter()
-                    && own.getRaftConf().getPreviousPeers().isEmpty()
-                    && own.getInfo().getLastAppliedIndex() >= own.getRaftConf().getLogEntryIndex()) {
-                retire();
-            }
+            directory.markVoter(voter);
         } catch (IOException e) {
-            faults.handle("storing whether this node is a voter", e);
+            if (FullDisk.isCauseOf(e)) {
+                LOG.debug("No space to store whether this node is a voter", e);
+            } else {
+                faults.handle("storing whether this node is a voter", e);
+            }
         }
     }
 
@@ -401,11 +416,7 @@ final class VoterRole implements RatisLifecycle.Owner {
 
     private void storeRemoval() {
         removal = null;
-        try {
-            directory.markVoter(false);
-        } catch (IOException e) {
-            faults.handle("storing that this node is not a voter", e);
-        }
+        markVoter(false);
     }
 
     private void closeLog() {

@@ -7,6 +7,7 @@ import io.moldau.common.FaultHandler;
 import io.moldau.common.MoldauVersion;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.metadata.quorum.ratis.OperatedQuorum.Member;
+import io.moldau.testing.Await;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
 import java.nio.file.Files;
@@ -49,6 +50,44 @@ class VoterFilesTest {
 
             quorum.founded();
 
+            assertThat(quorum.faults.faults()).isEmpty();
+        }
+    }
+
+    /// A disk that runs full during the first election leaves these files.
+    @Test
+    void anEmptyFileOfVotersWithoutAMarkIsRebuiltFromTheLog() throws Exception {
+        try (var quorum = new OperatedQuorum(root).founded()) {
+            Path voters = quorum.member(1).groupDirectory().resolve("current/raft-meta.conf");
+            quorum.stop(List.of(1, 2));
+            Files.write(voters, new byte[0]);
+            Files.delete(quorum.directory(1).resolve("voters.mark"));
+
+            quorum.start(List.of(1));
+
+            quorum.write("needs its vote");
+            assertThat(quorum.faults.faults()).isEmpty();
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aRemovedVoterStoresItsRemovalOnceThereIsSpace() throws Exception {
+        try (var quorum =
+                new OperatedQuorum(root).foundAt(MoldauVersion.LEVEL_2).founded()) {
+            quorum.convertToDynamic();
+            Member removed = quorum.member(quorum.awaitLeader().id % 3 + 1);
+            Path properties = quorum.directory(removed.id).resolve("quorum.properties");
+            Path full =
+                    Files.createSymbolicLink(properties.resolveSibling("quorum.properties.tmp"), Path.of("/dev/full"));
+
+            quorum.remove(removed.id);
+
+            quorum.await("the removal", () -> removed.quorum.isObserver());
+            assertThat(quorum.faults.faults()).isEmpty();
+            assertThat(properties).content().contains("voter=true");
+            Files.delete(full);
+            Await.whileTrue(() -> !Files.readString(properties).contains("voter=false"));
             assertThat(quorum.faults.faults()).isEmpty();
         }
     }
