@@ -57,7 +57,7 @@ public final class ProducerStates {
         }
         if (entry != null && fromClient && entry.producerEpoch == epoch) {
             int seen = entry.find(batch.baseSequence(), batch.lastSequence());
-            if (seen >= 0 && isRetry(entry, seen, batch, rename)) {
+            if (seen >= 0 && !mayBeOfFormerName(entry, seen, batch, rename)) {
                 long last = entry.lastOffset(seen);
                 return new SequenceCheck.Duplicate(last - entry.offsetDelta(seen), last, entry.timestamp(seen));
             }
@@ -193,7 +193,7 @@ public final class ProducerStates {
                     ? null
                     : outOfOrder(batch, "a new epoch begins with sequence 0");
         }
-        return isInOrder(entry, batch, rename)
+        return isInOrder(entry, batch, rename) || mayBeRetry(entry, batch, rename)
                 ? null
                 : outOfOrder(batch, "the last sequence in the log is " + entry.lastSequence());
     }
@@ -207,15 +207,15 @@ public final class ProducerStates {
                                 || mayBeOfFormerName(entry, entry.batchCount() - 1, batch, rename)));
     }
 
-    /// In doubt, a batch that can be new is: a retry is then stored twice, where the other error would drop records.
-    private static boolean isRetry(ProducerEntry entry, int stored, RecordBatch sent, Rename rename) {
-        return !mayBeOfFormerName(entry, stored, sent, rename)
-                || (!isInOrder(entry, sent, rename)
-                        && rename.suggestsRetry(
-                                entry.lastOffset(stored),
-                                entry.lastOffset(entry.batchCount() - 1),
-                                entry.timestamp(stored),
-                                timeOf(sent)));
+    /// Of a batch under a former name. It is stored, since it could also be new, and a rejection ends librdkafka.
+    private static boolean mayBeRetry(ProducerEntry entry, RecordBatch sent, Rename rename) {
+        int stored = entry.find(sent.baseSequence(), sent.lastSequence());
+        return stored >= 0
+                && rename.suggestsRetry(
+                        entry.lastOffset(stored),
+                        entry.lastOffset(entry.batchCount() - 1),
+                        entry.timestamp(stored),
+                        timeOf(sent));
     }
 
     private static boolean mayBeOfFormerName(ProducerEntry entry, int stored, RecordBatch sent, Rename rename) {

@@ -28,8 +28,7 @@ public record Rename(long offset, long localStart, long deletedMs, long latestTi
                 || (lastOffset < offset && (timestamp <= latestTimestamp || timestamp != sentTimestamp));
     }
 
-    /// Whether a batch that is out of order, and has the sequences of a stored one that [#mayFollow], is its retry.
-    /// It could also have overtaken a new batch, but rejecting a retry ends a librdkafka producer.
+    /// Whether an out-of-order batch with the sequences of a stored one that [#mayFollow] may be its retry.
     ///
     /// @param producerOffset of the producer's last batch. A former one is not retried after one under the new name
     boolean suggestsRetry(long lastOffset, long producerOffset, long timestamp, long sentTimestamp) {

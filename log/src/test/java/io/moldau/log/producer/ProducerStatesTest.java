@@ -65,15 +65,25 @@ class ProducerStatesTest {
         send(0, 2, 1);
         rename = new Rename(nextOffset, 0, 0);
 
-        assertThat(send(0, 1, 1))
-                .as("a retry when the name is back")
-                .isEqualTo(new SequenceCheck.Duplicate(1, 1, 1000));
         assertThat(send(0, 0, 1)).isEqualTo(SequenceCheck.IN_ORDER);
         assertThat(error(send(0, 2, 1))).as("before its predecessor").isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
         assertThat(error(send(0, 3, 1))).as("follows the old ones").isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
         assertThat(send(0, 1, 1)).isEqualTo(SequenceCheck.IN_ORDER);
         assertThat(send(0, 0, 1)).isEqualTo(new SequenceCheck.Duplicate(3, 3, 1000));
         assertThat(error(send(0, 0, 2))).as("a second start").isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+    }
+
+    @Test
+    void retriesFromBeforeARenameAreStoredAgain() {
+        send(0, 0, 1);
+        send(0, 1, 1);
+        send(0, 2, 1);
+        rename = new Rename(nextOffset, 0, 0);
+
+        assertThat(send(0, 1, 1)).isEqualTo(SequenceCheck.IN_ORDER);
+        assertThat(send(0, 2, 1)).isEqualTo(SequenceCheck.IN_ORDER);
+        assertThat(send(0, 1, 1)).isEqualTo(new SequenceCheck.Duplicate(3, 3, 1000));
+        assertThat(send(0, 3, 1)).isEqualTo(SequenceCheck.IN_ORDER);
     }
 
     @Test

@@ -73,8 +73,11 @@ class RenamedLogTest {
             removeAll(log);
             lead(log, deletedMs);
 
+            assertThat(append(log, 1, deletedMs + retried))
+                    .as("a retry that could also be a new batch")
+                    .isInstanceOf(AppendOutcome.Appended.class);
             assertThat(append(log, 1, deletedMs + retried)).isInstanceOf(AppendOutcome.Duplicate.class);
-            assertThat(log.mayKnowProducer(PRODUCER)).isTrue();
+            assertThat(append(log, 2, deletedMs + retried)).isInstanceOf(AppendOutcome.Appended.class);
         }
     }
 
@@ -91,6 +94,28 @@ class RenamedLogTest {
             rename(log);
 
             assertThat(append(log, 1, time.milliseconds() + 1)).isInstanceOf(AppendOutcome.Rejected.class);
+        }
+    }
+
+    /// As after `MESSAGE_TOO_LARGE` for the first batch under the new name.
+    @ParameterizedTest(name = "removed: {0}")
+    @ValueSource(booleans = {false, true})
+    void batchesBehindOneThatNeverArrivesAreStoredThoughTheyRepeatTheTimestamp(boolean removed) throws IOException {
+        try (var dirs = open()) {
+            var log = log(dirs);
+            long timestamp = time.milliseconds();
+            for (int sequence = 0; sequence < 3; sequence++) {
+                append(log, sequence, timestamp);
+            }
+            if (removed) {
+                removeAll(log);
+            }
+            rename(log);
+
+            append(log, 1, timestamp);
+            append(log, 2, timestamp);
+
+            assertThat(log.logEndOffset()).isEqualTo(5);
         }
     }
 
