@@ -160,7 +160,8 @@ final class Membership {
             throw new ApiException(
                     Errors.INVALID_REQUEST,
                     "Without voter " + leaving.nodeId() + " the quorum would lose its majority, because the voters "
-                            + silent + " do not respond. Start or remove those first.");
+                            + silent
+                            + " do not respond or have closed their log. Start, repair or remove those first.");
         }
     }
 
@@ -224,7 +225,10 @@ final class Membership {
         // A busy voter may miss the deadline of a status. Earlier heartbeats prove nothing: it may have just stopped.
         Set<String> responding = new HashSet<>(reads.heardAfter(askedMs));
         responding.add(member.selfId.toString());
-        ofVoters.forEach(status -> responding.add(status.getKey()));
+        // A controller whose log is closed, as on a full disk, responds without a term and cannot commit the change.
+        ofVoters.stream()
+                .filter(status -> status.getCurrentTerm() > 0)
+                .forEach(status -> responding.add(status.getKey()));
         return responding;
     }
 

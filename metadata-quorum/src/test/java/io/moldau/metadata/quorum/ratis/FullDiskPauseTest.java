@@ -1,6 +1,7 @@
 package io.moldau.metadata.quorum.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.common.MoldauVersion;
 import io.moldau.common.hazard.Hazard;
@@ -124,6 +125,27 @@ class FullDiskPauseTest {
             quorum.stop(List.of(2));
             quorum.write("needs its vote");
             assertThat(quorum.faults.faults()).isEmpty();
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    @RunsIn(Part.CI)
+    void aPausedVoterDoesNotCountForTheMajorityThatARemovalNeeds() throws Exception {
+        try (var quorum =
+                new OperatedQuorum(root).foundAt(MoldauVersion.LEVEL_2).founded()) {
+            quorum.convertToDynamic();
+            quorum.stop(List.of(1));
+            Files.delete(quorum.directory(1).resolve("log.mark"));
+            Files.createSymbolicLink(quorum.directory(1).resolve("log.mark.tmp"), Path.of("/dev/full"));
+            quorum.startDynamic(1);
+            quorum.write("without");
+            int follower = quorum.awaitLeader().id == 2 ? 3 : 2;
+
+            assertThatThrownBy(() -> quorum.remove(follower)).hasMessageContaining("the voters [1] do not");
+
+            quorum.remove(1);
+            quorum.write("with two voters");
         }
     }
 
