@@ -14,6 +14,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.jar.Attributes;
+import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -98,6 +100,22 @@ class ArchiveIT {
                 .allMatch(jar -> listed.stream().anyMatch(jar::startsWith), "is in THIRD-PARTY.txt");
         assertThat(files(home.resolve("licenses"), "NOTICE"))
                 .anyMatch(notice -> notice.toString().contains("ratis-server"));
+    }
+
+    /// A jar that it does not name is not loaded, such as the one for Kubernetes service accounts.
+    @Test
+    @RunsIn({Part.VERIFY, Part.RELEASE})
+    void theS3ModuleNamesEveryJarBesideIt() throws IOException {
+        Path module = home.resolve("lib/s3/moldau-s3-" + Release.VERSION + ".jar");
+        try (var jar = new JarFile(module.toFile())) {
+            String named = jar.getManifest().getMainAttributes().getValue(Attributes.Name.CLASS_PATH);
+
+            assertThat(files(home.resolve("lib/s3"), ".jar"))
+                    .filteredOn(it -> !it.equals(module))
+                    .map(it -> it.getFileName().toString())
+                    .anyMatch(it -> it.startsWith("sts-"))
+                    .isSubsetOf(named.split(" "));
+        }
     }
 
     @Test
