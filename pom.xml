@@ -36,6 +36,8 @@
     <moldau.test.locale>-Duser.language=en -Duser.country=US</moldau.test.locale>
     <!-- Test classes that run side by side, each in a JVM of its own, in the modules whose tests often wait. -->
     <moldau.test.forks>5</moldau.test.forks>
+    <!-- The same for system tests. -->
+    <moldau.test.forks.system>${moldau.test.forks}</moldau.test.forks.system>
     <!-- The same in the other modules, where each further JVM only loads and compiles the same classes again. -->
     <moldau.test.forks.busy>3</moldau.test.forks.busy>
     <!-- Which tests run: a constant of io.moldau.testing.Part, in lower case with hyphens. Empty selects every part. -->

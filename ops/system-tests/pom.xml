@@ -51,7 +51,7 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <forkCount>${moldau.test.forks}</forkCount>
+          <forkCount>${moldau.test.forks.system}</forkCount>
           <systemPropertyVariables>
             <moldau.launcher>${project.basedir}/../bin/moldau</moldau.launcher>
             <moldau.long>${moldau.long}</moldau.long>
