@@ -88,7 +88,7 @@ final class LeaderAppender {
     boolean mayKnowProducer(long producerId) {
         content.lock();
         try {
-            long renamedAt = rename().provenOffset();
+            long renamedAt = rename().offset();
             var state = content.state();
             return state.open()
                     ? producers.states().knowsSince(producerId, renamedAt)

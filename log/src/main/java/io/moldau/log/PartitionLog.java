@@ -5,7 +5,6 @@ import io.moldau.common.OffsetAndEpoch;
 import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
-import io.moldau.common.time.Durations;
 import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.append.AppendRules;
 import io.moldau.log.epoch.LeaderEpochHistory;
@@ -488,15 +487,15 @@ public final class PartitionLog implements ScrubbedLog {
 
     /// For a leader that has begun its epoch: the topic has had its current name since `renamedEpoch`.
     /// Producers may start their sequences at 0 again there.
-    ///
-    /// @param deletedMs when it was deleted under its former name
-    public void restartSequencesAt(int renamedEpoch, long deletedMs) {
+    public void restartSequencesAt(int renamedEpoch) {
         leaderAppender()
-                .renamed(() -> new Rename(
-                        endOffsetForEpoch(renamedEpoch - 1).offset(),
-                        view().localLogStartOffset(),
-                        deletedMs,
-                        Durations.afterMs(deletedMs, config().timestampAfterMaxMs())));
+                .renamed(() -> new Rename(endOffsetForEpoch(renamedEpoch - 1).offset(), view().localLogStartOffset()));
+    }
+
+    /// @deprecated the time has no effect; use [#restartSequencesAt(int)]
+    @Deprecated
+    public void restartSequencesAt(int renamedEpoch, long deletedMs) {
+        restartSequencesAt(renamedEpoch);
     }
 
     /// Writes an epoch without records to the epoch file, for a replica whose records are committed in it. Nothing

@@ -178,6 +178,16 @@ final class ProducerEntry implements Comparable<ProducerEntry> {
         return -1;
     }
 
+    /// Whether each later batch continues the sequences of the one before it.
+    boolean isContiguousFrom(int batch) {
+        for (int i = batch + 1; i < count; i++) {
+            if (firstSequence(i) != ((lastSequence(i - 1) + 1) & Integer.MAX_VALUE)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     ActiveProducer describe() {
         return new ActiveProducer(
                 producerId, producerEpoch, lastSequence(), lastTimestamp, coordinatorEpoch, currentTxnFirstOffset);

@@ -57,7 +57,7 @@ public final class ProducerStates {
         }
         if (entry != null && fromClient && entry.producerEpoch == epoch) {
             int seen = entry.find(batch.baseSequence(), batch.lastSequence());
-            if (seen >= 0 && !mayBeOfFormerName(entry, seen, batch, rename)) {
+            if (seen >= 0 && rename.precedes(entry, seen)) {
                 long last = entry.lastOffset(seen);
                 return new SequenceCheck.Duplicate(last - entry.offsetDelta(seen), last, entry.timestamp(seen));
             }
@@ -193,33 +193,14 @@ public final class ProducerStates {
                     ? null
                     : outOfOrder(batch, "a new epoch begins with sequence 0");
         }
-        return isInOrder(entry, batch, rename) || mayBeRetry(entry, batch, rename)
+        return isInOrder(entry, first) || rename.mayFollowAllOf(entry)
                 ? null
                 : outOfOrder(batch, "the last sequence in the log is " + entry.lastSequence());
     }
 
-    private static boolean isInOrder(ProducerEntry entry, RecordBatch batch, Rename rename) {
-        int first = batch.baseSequence();
+    private static boolean isInOrder(ProducerEntry entry, int first) {
         int last = entry.lastSequence();
-        return first == last + 1L
-                || (first == 0
-                        && (last == Integer.MAX_VALUE
-                                || mayBeOfFormerName(entry, entry.batchCount() - 1, batch, rename)));
-    }
-
-    /// Of a batch under a former name. It is stored, since it could also be new, and a rejection ends librdkafka.
-    private static boolean mayBeRetry(ProducerEntry entry, RecordBatch sent, Rename rename) {
-        int stored = entry.find(sent.baseSequence(), sent.lastSequence());
-        return stored >= 0
-                && rename.suggestsRetry(
-                        entry.lastOffset(stored),
-                        entry.lastOffset(entry.batchCount() - 1),
-                        entry.timestamp(stored),
-                        timeOf(sent));
-    }
-
-    private static boolean mayBeOfFormerName(ProducerEntry entry, int stored, RecordBatch sent, Rename rename) {
-        return rename.mayFollow(entry.lastOffset(stored), entry.timestamp(stored), timeOf(sent));
+        return first == last + 1L || (first == 0 && last == Integer.MAX_VALUE);
     }
 
     private static SequenceCheck.Refused outOfOrder(RecordBatch batch, String reason) {

@@ -63,7 +63,7 @@ class ProducerStatesTest {
         send(0, 0, 1);
         send(0, 1, 1);
         send(0, 2, 1);
-        rename = new Rename(nextOffset, 0, 0);
+        rename = new Rename(nextOffset, 0);
 
         assertThat(send(0, 0, 1)).isEqualTo(SequenceCheck.IN_ORDER);
         assertThat(error(send(0, 2, 1))).as("before its predecessor").isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
@@ -78,7 +78,7 @@ class ProducerStatesTest {
         send(0, 0, 1);
         send(0, 1, 1);
         send(0, 2, 1);
-        rename = new Rename(nextOffset, 0, 0);
+        rename = new Rename(nextOffset, 0);
 
         assertThat(send(0, 1, 1)).isEqualTo(SequenceCheck.IN_ORDER);
         assertThat(send(0, 2, 1)).isEqualTo(SequenceCheck.IN_ORDER);
@@ -86,25 +86,45 @@ class ProducerStatesTest {
         assertThat(send(0, 3, 1)).isEqualTo(SequenceCheck.IN_ORDER);
     }
 
+    /// librdkafka takes a rejected batch for stored once a later one is acknowledged.
     @Test
-    void theTimestampDecidesBelowTheLocalLogStart() {
+    void aProducerMayStartAnywhereUnderANewName() {
+        send(0, 0, 2);
+        send(0, 2, 2);
+        rename = new Rename(nextOffset, 0);
+
+        for (int sequence = 1; sequence <= 4; sequence++) {
+            assertThat(send(0, sequence, 1)).isEqualTo(SequenceCheck.IN_ORDER);
+        }
+    }
+
+    @Test
+    void aRemovedBatchIsADuplicateIfTheSequencesRunOnToOneUnderTheNewName() {
+        send(0, 2, 1);
+        send(0, 3, 1);
+        rename = new Rename(1, 1);
+
+        assertThat(send(0, 2, 1)).isEqualTo(new SequenceCheck.Duplicate(0, 0, 1000));
+        assertThat(send(0, 3, 1)).isEqualTo(new SequenceCheck.Duplicate(1, 1, 1000));
+        assertThat(send(0, 4, 1)).isEqualTo(SequenceCheck.IN_ORDER);
+    }
+
+    @Test
+    void aRemovedBatchIsNoDuplicateOnceTheSequencesHaveStartedAgain() {
         send(0, 0, 1);
+        send(0, 1, 1);
+        send(0, 2, 1);
+        rename = new Rename(3, 3);
 
-        rename = new Rename(1, 1, 999);
-        assertThat(send(0, 0, 1)).as("after the deletion").isEqualTo(new SequenceCheck.Duplicate(0, 0, 1000));
-
-        assertThat(rename.mayFollow(0, 1000, 1001))
-                .as("a new batch of a producer whose clock is ahead")
-                .isTrue();
-
-        rename = new Rename(1, 1, 999, 1000);
         assertThat(send(0, 0, 1)).isEqualTo(SequenceCheck.IN_ORDER);
+        assertThat(error(send(0, 2, 1))).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+        assertThat(send(0, 1, 1)).isEqualTo(SequenceCheck.IN_ORDER);
     }
 
     @Test
     void sequencesContinueWhenTheOldNameReturns() {
         send(0, 0, 2);
-        rename = new Rename(nextOffset, 0, 0);
+        rename = new Rename(nextOffset, 0);
 
         assertThat(send(0, 2, 1)).isEqualTo(SequenceCheck.IN_ORDER);
     }

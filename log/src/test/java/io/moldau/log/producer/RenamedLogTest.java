@@ -40,24 +40,9 @@ class RenamedLogTest {
             long future = time.milliseconds() + MAX_AHEAD_MS;
             append(log, future);
             removeAll(log);
-            rename(log);
+            lead(log);
 
             assertThat(append(log, future)).isInstanceOf(AppendOutcome.Appended.class);
-        }
-    }
-
-    @Test
-    void aRetryOfARemovedBatchThatCannotBeOlderThanTheRenameIsADuplicate() throws IOException {
-        try (var dirs = open()) {
-            var log = log(dirs);
-            rename(log);
-            long later = time.milliseconds() + MAX_AHEAD_MS + 1;
-            time.advanceMillis(1);
-            append(log, later);
-            removeAll(log);
-            lead(log, time.milliseconds() - 1);
-
-            assertThat(append(log, later)).isInstanceOf(AppendOutcome.Duplicate.class);
         }
     }
 
@@ -67,33 +52,17 @@ class RenamedLogTest {
         try (var dirs = open()) {
             var log = log(dirs);
             long deletedMs = time.milliseconds();
-            rename(log);
+            lead(log);
             append(log, 0, deletedMs + stored);
             append(log, 1, deletedMs + stored);
             removeAll(log);
-            lead(log, deletedMs);
+            lead(log);
 
             assertThat(append(log, 1, deletedMs + retried))
                     .as("a retry that could also be a new batch")
                     .isInstanceOf(AppendOutcome.Appended.class);
             assertThat(append(log, 1, deletedMs + retried)).isInstanceOf(AppendOutcome.Duplicate.class);
             assertThat(append(log, 2, deletedMs + retried)).isInstanceOf(AppendOutcome.Appended.class);
-        }
-    }
-
-    @ParameterizedTest(name = "removed: {0}")
-    @ValueSource(booleans = {false, true})
-    void aNewBatchThatOvertakesAnotherIsNoRetry(boolean removed) throws IOException {
-        try (var dirs = open()) {
-            var log = log(dirs);
-            append(log, 0, time.milliseconds());
-            append(log, 1, time.milliseconds());
-            if (removed) {
-                removeAll(log);
-            }
-            rename(log);
-
-            assertThat(append(log, 1, time.milliseconds() + 1)).isInstanceOf(AppendOutcome.Rejected.class);
         }
     }
 
@@ -110,7 +79,7 @@ class RenamedLogTest {
             if (removed) {
                 removeAll(log);
             }
-            rename(log);
+            lead(log);
 
             append(log, 1, timestamp);
             append(log, 2, timestamp);
@@ -120,9 +89,9 @@ class RenamedLogTest {
     }
 
     /// The leader rejects a batch of an unknown producer while an earlier one of it may still be retried.
-    @ParameterizedTest(name = "after a restart: {0}")
-    @ValueSource(booleans = {false, true})
-    void aProducerIsUnknownUntilItHasWrittenUnderTheNewName(boolean restart) throws IOException {
+    @ParameterizedTest(name = "after a restart: {0}, removed: {1}")
+    @CsvSource({"false, false", "true, false", "false, true"})
+    void aProducerIsUnknownUntilItHasWrittenUnderTheNewName(boolean restart, boolean removed) throws IOException {
         var dirs = open();
         try {
             append(log(dirs), time.milliseconds());
@@ -132,8 +101,11 @@ class RenamedLogTest {
             }
             var log = log(dirs);
             assertThat(log.mayKnowProducer(PRODUCER)).isTrue();
+            if (removed) {
+                removeAll(log);
+            }
 
-            rename(log);
+            lead(log);
             assertThat(log.mayKnowProducer(PRODUCER)).isFalse();
 
             append(log, time.milliseconds());
@@ -152,13 +124,10 @@ class RenamedLogTest {
         return dirs.getOrCreate(new TopicIdPartition(new Uuid(1, 2), new TopicPartition("t", 0)), LogConfig.DEFAULTS);
     }
 
-    private void rename(PartitionLog log) {
-        lead(log, time.milliseconds());
-    }
-
-    private void lead(PartitionLog log, long deletedMs) {
+    /// The topic was renamed in the first epoch.
+    private void lead(PartitionLog log) {
         log.beginEpoch(++leaderEpoch);
-        log.restartSequencesAt(1, deletedMs);
+        log.restartSequencesAt(1);
     }
 
     private static void removeAll(PartitionLog log) {
