@@ -12,9 +12,7 @@ import io.moldau.metadata.quorum.transport.RaftTransport;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -45,6 +43,11 @@ final class Membership {
     private static final long PREPARE_TIMEOUT_MS = 20_000;
 
     private static final long NOTICE_TIMEOUT_MS = 1000;
+
+    /// Several heartbeats with the default election timeout.
+    private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private static final long CATCH_UP_POLL_MS = 20;
 
     private final RaftMember member;
     private final boolean fixed;
@@ -104,7 +107,7 @@ final class Membership {
     }
 
     CompletableFuture<Void> remove(int nodeId, Uuid directoryId, long timeoutMs) {
-        return change(timeoutMs, (leader, voters, responding) -> {
+        return change(timeoutMs, (leader, voters, askedMs) -> {
             Voter leaving = voters.stream()
                     .filter(voter ->
                             voter.nodeId() == nodeId && voter.directoryId().equals(directoryId))
@@ -116,25 +119,30 @@ final class Membership {
             if (voters.size() == 1) {
                 throw new ApiException(Errors.INVALID_REQUEST, "The only voter cannot be removed.");
             }
-            requireMajorityWithout(leaving, voters, responding);
-            if (leaving.key().equals(member.selfId.toString())) {
-                handOver.run();
-                throw new ApiException(
-                        Errors.NOT_CONTROLLER, "This controller hands leadership over before it is removed; retry.");
-            }
-            List<RaftPeer> current = peers(voters);
-            List<RaftPeer> next = current.stream()
-                    .filter(peer -> !peer.getId().toString().equals(leaving.key()))
-                    .toList();
-            return configured(
-                            leader,
-                            SetConfigurationRequest.Arguments.newBuilder()
-                                    .setServersInCurrentConf(current)
-                                    .setServersInNewConf(next)
-                                    .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
-                                    .build())
-                    .thenRun(() -> notifyRemoved(leaving));
+            long deadlineNanos = time.nanoseconds() + CATCH_UP_NANOS;
+            return awaitMajorityWithout(leaving, voters, askedMs, deadlineNanos)
+                    .thenCompose(_ -> removed(leader, leaving, voters));
         });
+    }
+
+    private CompletableFuture<Void> removed(RaftServer leader, Voter leaving, Collection<Voter> voters) {
+        if (leaving.key().equals(member.selfId.toString())) {
+            handOver.run();
+            throw new ApiException(
+                    Errors.NOT_CONTROLLER, "This controller hands leadership over before it is removed; retry.");
+        }
+        List<RaftPeer> current = peers(voters);
+        List<RaftPeer> next = current.stream()
+                .filter(peer -> !peer.getId().toString().equals(leaving.key()))
+                .toList();
+        return configured(
+                        leader,
+                        SetConfigurationRequest.Arguments.newBuilder()
+                                .setServersInCurrentConf(current)
+                                .setServersInNewConf(next)
+                                .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
+                                .build())
+                .thenRun(() -> notifyRemoved(leaving));
     }
 
     /// Ratis' own peers, which have the addresses that it stored.
@@ -148,21 +156,36 @@ final class Membership {
                 .toList();
     }
 
-    /// Ratis would append the change, which the remaining voters could neither commit nor take back.
-    private static void requireMajorityWithout(Voter leaving, Collection<Voter> voters, Set<String> responding) {
-        List<Integer> silent = voters.stream()
-                .filter(voter -> !voter.equals(leaving) && !responding.contains(voter.key()))
+    /// Ratis would append the change, which the remaining voters could neither commit nor take back. A response alone
+    /// is no evidence: the voter's disk may hang, or it may refuse entries.
+    ///
+    /// @param askedMs earlier heartbeats prove nothing, since a voter may have just stopped
+    private CompletableFuture<Void> awaitMajorityWithout(
+            Voter leaving, Collection<Voter> voters, long askedMs, long deadlineNanos) {
+        List<String> caughtUp = reads.caughtUpSince(askedMs);
+        List<Integer> behind = voters.stream()
+                .filter(voter -> !voter.equals(leaving) && !voter.key().equals(member.selfId.toString()))
+                .filter(voter -> !caughtUp.contains(voter.key()))
                 .map(Voter::nodeId)
                 .sorted()
                 .toList();
         int remaining = voters.size() - 1;
-        if (remaining - silent.size() <= remaining / 2) {
+        if (remaining - behind.size() > remaining / 2) {
+            return CompletableFuture.completedFuture(null);
+        }
+        if (!reads.state().leading()) {
+            throw new ApiException(Errors.NOT_CONTROLLER);
+        }
+        if (time.nanoseconds() - deadlineNanos >= 0) {
             throw new ApiException(
                     Errors.INVALID_REQUEST,
                     "Without voter " + leaving.nodeId() + " the quorum would lose its majority, because the voters "
-                            + silent
-                            + " do not respond or have closed their log. Start, repair or remove those first.");
+                            + behind + " do not respond or do not store the log. Start, repair or remove those first.");
         }
+        return CompletableFuture.completedFuture(null)
+                .thenComposeAsync(
+                        _ -> awaitMajorityWithout(leaving, voters, askedMs, deadlineNanos),
+                        CompletableFuture.delayedExecutor(CATCH_UP_POLL_MS, TimeUnit.MILLISECONDS, executor));
     }
 
     /// Ratis stops sending to a removed voter before the entry that removes it.
@@ -178,8 +201,7 @@ final class Membership {
     }
 
     private interface Plan {
-        /// @param responding the keys of the voters that run
-        CompletableFuture<Void> start(RaftServer leader, Collection<Voter> voters, Set<String> responding);
+        CompletableFuture<Void> start(RaftServer leader, Collection<Voter> voters, long askedMs);
     }
 
     private CompletableFuture<Void> change(long timeoutMs, Plan plan) {
@@ -201,7 +223,11 @@ final class Membership {
         return admission
                 .statuses(others)
                 .thenComposeAsync(
-                        statuses -> plan.start(server, voters, responding(voters, statuses, askedMs)), executor)
+                        statuses -> {
+                            requireDynamic(voters, statuses);
+                            return plan.start(server, voters, askedMs);
+                        },
+                        executor)
                 .whenComplete((_, _) -> member.changingVoters.set(false))
                 // A copy, so that the timeout does not keep the flag from being cleared.
                 .copy()
@@ -210,11 +236,9 @@ final class Membership {
     }
 
     /// @throws ApiException if one of them runs with `controller.quorum.voters`: it would refuse its next start
-    private Set<String> responding(List<Voter> voters, List<ControllerStatus> statuses, long askedMs) {
-        List<ControllerStatus> ofVoters = statuses.stream()
+    private static void requireDynamic(List<Voter> voters, List<ControllerStatus> statuses) {
+        List<Integer> withSetting = statuses.stream()
                 .filter(status -> keys(voters).contains(status.getKey()))
-                .toList();
-        List<Integer> withSetting = ofVoters.stream()
                 .filter(status -> status.getFixedVotersCount() > 0)
                 .map(status -> status.getController().getControllerId())
                 .sorted()
@@ -222,14 +246,6 @@ final class Membership {
         if (!withSetting.isEmpty()) {
             throw stillFixed(withSetting);
         }
-        // A busy voter may miss the deadline of a status. Earlier heartbeats prove nothing: it may have just stopped.
-        Set<String> responding = new HashSet<>(reads.heardAfter(askedMs));
-        responding.add(member.selfId.toString());
-        // A controller whose log is closed, as on a full disk, responds without a term and cannot commit the change.
-        ofVoters.stream()
-                .filter(status -> status.getCurrentTerm() > 0)
-                .forEach(status -> responding.add(status.getKey()));
-        return responding;
     }
 
     private static ApiException stillFixed(List<Integer> controllers) {

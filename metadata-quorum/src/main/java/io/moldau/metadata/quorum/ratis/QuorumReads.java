@@ -232,14 +232,14 @@ final class QuorumReads {
         return new QuorumDescription(state.leaderId(), state.epoch(), log.getLastCommittedIndex() + 1, voters);
     }
 
-    /// The keys of the followers that have responded to this leader after that time.
-    List<String> heardAfter(long sinceMs) {
+    /// The keys of the followers that have confirmed the whole log of this leader since that time.
+    List<String> caughtUpSince(long sinceMs) {
         RaftServer current = member.server;
         if (current == null || !(current.getServerRpc() instanceof TransportRpc rpc)) {
             return List.of();
         }
         return rpc.progress().entrySet().stream()
-                .filter(follower -> follower.getValue().lastAnswerMs() > sinceMs)
+                .filter(follower -> follower.getValue().lastCaughtUpMs() >= sinceMs)
                 .map(Map.Entry::getKey)
                 .toList();
     }

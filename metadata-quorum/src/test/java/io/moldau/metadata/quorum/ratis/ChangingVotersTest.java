@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.common.MoldauVersion;
+import io.moldau.common.Uuid;
 import io.moldau.metadata.quorum.Voter;
 import io.moldau.metadata.quorum.transport.InMemoryRaftNetwork;
 import io.moldau.metadata.quorum.transport.RaftMessage;
@@ -97,6 +98,29 @@ class ChangingVotersTest {
         quorum.start(IDS);
         quorum.write("later");
         quorum.awaitEverywhere("later");
+    }
+
+    /// It responds to heartbeats and status requests.
+    @Test
+    void aVoterWhoseDiskHangsDoesNotCountForARemoval() throws Exception {
+        converted();
+        int leader = quorum.awaitLeader().id;
+        int stalled = leader % 3 + 1;
+        var disk = SickDisk.under(quorum.member(stalled).log());
+        disk.hang();
+        try {
+            quorum.write("without it");
+
+            assertThatThrownBy(() -> quorum.awaitLeader()
+                            .quorum
+                            .removeVoter(stalled % 3 + 1, Uuid.ZERO, 20_000)
+                            .join())
+                    .hasMessageContaining("the voters [" + stalled + "] do not");
+        } finally {
+            disk.resume();
+        }
+        quorum.remove(stalled % 3 + 1);
+        quorum.write("with two voters");
     }
 
     @Test

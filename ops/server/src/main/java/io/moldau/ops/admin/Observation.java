@@ -23,13 +23,11 @@ import io.moldau.wire.message.DescribeQuorumResponseData.ReplicaState;
 import io.moldau.wire.protocol.Message;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -110,29 +108,11 @@ final class Observation {
                                 && SafeToStop.waitingHelps(id, voter, image, quorum, node.minInsyncReplicas())));
     }
 
-    /// Whom the quorum's leader has heard of lately, by its own clock. Null if there is no leader that answers.
+    /// Null if no leader responds.
     private SafeToStop.@Nullable Quorum quorumForStop() {
         DescribeQuorumResponseData.PartitionData described = describeQuorum();
-        if (described == null) {
-            return null;
-        }
-        Set<Integer> voters = new HashSet<>();
-        long leaderMs = -1;
-        for (ReplicaState voter : described.currentVoters()) {
-            voters.add(voter.replicaId());
-            if (voter.replicaId() == described.leaderId()) {
-                leaderMs = voter.lastFetchTimestamp();
-            }
-        }
-        long silentMs = (long) MANY_TIMES * node.config().get(ClusterKeys.CONTROLLER_QUORUM_ELECTION_TIMEOUT_MS);
-        Set<Integer> alive = new HashSet<>();
-        for (ReplicaState voter : described.currentVoters()) {
-            if (voter.replicaId() == described.leaderId()
-                    || (voter.lastFetchTimestamp() >= 0 && leaderMs - voter.lastFetchTimestamp() <= silentMs)) {
-                alive.add(voter.replicaId());
-            }
-        }
-        return new SafeToStop.Quorum(voters, alive);
+        long maxLagMs = (long) MANY_TIMES * node.config().get(ClusterKeys.CONTROLLER_QUORUM_ELECTION_TIMEOUT_MS);
+        return described == null ? null : SafeToStop.Quorum.of(described, maxLagMs);
     }
 
     private DescribeQuorumResponseData.@Nullable PartitionData describeQuorum() {

@@ -2,6 +2,9 @@ package io.moldau.ops.state;
 
 import io.moldau.metadata.controller.op.StopSafety;
 import io.moldau.metadata.image.MetadataImage;
+import io.moldau.wire.message.DescribeQuorumResponseData;
+import io.moldau.wire.message.DescribeQuorumResponseData.ReplicaState;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.ToIntFunction;
@@ -13,12 +16,33 @@ public final class SafeToStop {
     /// The metadata quorum as its leader sees it.
     ///
     /// @param voters node ids
-    /// @param alive those of them that were heard of lately
+    /// @param alive those of them that have lately had the whole log
     public record Quorum(Set<Integer> voters, Set<Integer> alive) {
 
         public Quorum {
             voters = Set.copyOf(voters);
             alive = Set.copyOf(alive);
+        }
+
+        /// By the leader's clock. A voter whose disk hangs still responds, so the last response is no evidence.
+        public static Quorum of(DescribeQuorumResponseData.PartitionData described, long maxLagMs) {
+            Set<Integer> voters = new HashSet<>();
+            long leaderMs = -1;
+            for (ReplicaState voter : described.currentVoters()) {
+                voters.add(voter.replicaId());
+                if (voter.replicaId() == described.leaderId()) {
+                    leaderMs = voter.lastFetchTimestamp();
+                }
+            }
+            Set<Integer> alive = new HashSet<>();
+            for (ReplicaState voter : described.currentVoters()) {
+                long caughtUpMs = voter.lastCaughtUpTimestamp();
+                if (voter.replicaId() == described.leaderId()
+                        || (caughtUpMs >= 0 && leaderMs - caughtUpMs <= maxLagMs)) {
+                    alive.add(voter.replicaId());
+                }
+            }
+            return new Quorum(voters, alive);
         }
     }
 

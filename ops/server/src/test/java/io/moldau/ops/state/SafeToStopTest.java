@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.broker.api.TestMetadata;
 import io.moldau.ops.state.SafeToStop.Quorum;
 import io.moldau.testing.Seeds;
+import io.moldau.wire.message.DescribeQuorumResponseData;
+import io.moldau.wire.message.DescribeQuorumResponseData.ReplicaState;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -19,6 +21,21 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SafeToStopTest {
 
     private static final Quorum THREE = new Quorum(Set.of(1, 2, 3), Set.of(1, 2, 3));
+
+    @ParameterizedTest
+    @CsvSource({"7000, 1 2", "6999, 1", "-1, 1"})
+    void aVoterThatRespondsCountsOnlyIfItKeepsUp(long caughtUpMs, String alive) {
+        var described = new DescribeQuorumResponseData.PartitionData()
+                .setLeaderId(1)
+                .setCurrentVoters(List.of(
+                        new ReplicaState().setReplicaId(1).setLastFetchTimestamp(10_000),
+                        new ReplicaState()
+                                .setReplicaId(2)
+                                .setLastFetchTimestamp(10_000)
+                                .setLastCaughtUpTimestamp(caughtUpMs)));
+
+        assertThat(Quorum.of(described, 3000).alive()).containsExactlyInAnyOrderElementsOf(ids(alive));
+    }
 
     /// Beside a partition with a single replica, which is never safe.
     @ParameterizedTest
