@@ -348,7 +348,7 @@ final class RatisLifecycle {
     // ---- A full disk.
 
     /// Ends the process, unless the cause is a full disk. Any thread.
-    private void pauseOrFail(String where, Throwable cause) {
+    void pauseOrFail(String where, Throwable cause) {
         if (FullDisk.isCauseOf(cause)) {
             pauseSoon();
         } else {

@@ -289,15 +289,15 @@ final class VoterRole implements RatisLifecycle.Owner {
         markVoter(directory.isVoter());
     }
 
-    /// A full disk only delays the write: a start copes with an outdated mark, as after a crash just before it.
+    /// A full disk only delays the write. A voter pauses meanwhile, since its next start might not open the log.
     private void markVoter(boolean voter) {
         try {
             directory.markVoter(voter);
         } catch (IOException e) {
-            if (FullDisk.isCauseOf(e)) {
-                LOG.debug("No space to store whether this node is a voter", e);
+            if (!voter && FullDisk.isCauseOf(e)) {
+                LOG.debug("No space to store that this node is not a voter", e);
             } else {
-                faults.handle("storing whether this node is a voter", e);
+                lifecycle.pauseOrFail("storing whether this node is a voter", e);
             }
         }
     }

@@ -70,6 +70,48 @@ class VoterFilesTest {
         }
     }
 
+    /// The same while a controller receives its first snapshot.
+    @Test
+    void anEmptyFileOfVotersIsIgnoredBeforeTheFirstAppliedEntry() throws Exception {
+        try (var quorum = new OperatedQuorum(root)) {
+            quorum.start(List.of(1));
+            Path voters = quorum.member(1).groupDirectory().resolve("current/raft-meta.conf");
+            quorum.stop(List.of(1));
+            Files.write(voters, new byte[0]);
+
+            quorum.founded();
+
+            assertThat(quorum.faults.faults()).isEmpty();
+        }
+    }
+
+    /// A start would not open its log by itself, so it must not become a voter that the others rely on.
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void anAddedVoterPausesUntilItHasStoredThat() throws Exception {
+        try (var quorum =
+                new OperatedQuorum(root).foundAt(MoldauVersion.LEVEL_2).founded()) {
+            quorum.convertToDynamic();
+            quorum.startDynamic(4);
+            quorum.add(4);
+            quorum.await("its addition", () -> !quorum.member(4).quorum.isObserver());
+            quorum.remove(4);
+            Path properties = quorum.directory(4).resolve("quorum.properties");
+            Await.whileTrue(() -> !Files.readString(properties).contains("voter=false"));
+            Path full =
+                    Files.createSymbolicLink(properties.resolveSibling("quorum.properties.tmp"), Path.of("/dev/full"));
+
+            quorum.add(4);
+
+            quorum.await("the pause", () -> isPaused(quorum.member(4)));
+            Files.delete(full);
+            quorum.write("later");
+            quorum.awaitEverywhere("later");
+            assertThat(properties).content().contains("voter=true");
+            assertThat(quorum.faults.faults()).isEmpty();
+        }
+    }
+
     @Test
     @EnabledOnOs(OS.LINUX)
     void aRemovedVoterStoresItsRemovalOnceThereIsSpace() throws Exception {

@@ -67,8 +67,9 @@ final class QuorumAddCommand extends VoterCommand {
                         + " 'moldau quorum status' shows it."));
         if (observer.directoryId().equals(Uuid.ZERO)) {
             throw new ToolException(
-                    "Node " + id + " follows the metadata log without a directory of its own: it is no controller.",
-                    "Give its process.roles the role controller.");
+                    "Node " + id
+                            + " follows the metadata log without a directory of its own: it is no controller, or a paused one.",
+                    "Give its process.roles the role controller, or check 'moldau doctor' for a full metadata disk.");
         }
         if (endpoint == null && observer.addresses().isEmpty()) {
             throw new ToolException(
