@@ -44,7 +44,6 @@ final class Membership {
 
     private static final long NOTICE_TIMEOUT_MS = 1000;
 
-    /// Several heartbeats with the default election timeout.
     private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final long CATCH_UP_POLL_MS = 20;
@@ -118,6 +117,9 @@ final class Membership {
                                     + keys(voters) + "."));
             if (voters.size() == 1) {
                 throw new ApiException(Errors.INVALID_REQUEST, "The only voter cannot be removed.");
+            }
+            if (leader.getServerRpc() instanceof TransportRpc rpc) {
+                rpc.sendHeartbeats();
             }
             long deadlineNanos = time.nanoseconds() + CATCH_UP_NANOS;
             return awaitMajorityWithout(leaving, voters, askedMs, deadlineNanos)

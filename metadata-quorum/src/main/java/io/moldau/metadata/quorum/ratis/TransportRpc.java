@@ -209,6 +209,11 @@ final class TransportRpc implements RaftServerRpc {
         }
     }
 
+    /// Followers respond at once, however long the election timeout is.
+    void sendHeartbeats() {
+        appenders.forEach(TransportLogAppender::triggerHeartbeat);
+    }
+
     void reset(RaftPeerId peer) {
         PeerAddresses.Address address = addresses.find(peer.toString());
         if (address != null) {
