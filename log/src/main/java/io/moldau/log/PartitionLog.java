@@ -487,15 +487,12 @@ public final class PartitionLog implements ScrubbedLog {
 
     /// For a leader that has begun its epoch: the topic has had its current name since `renamedEpoch`.
     /// Producers may start their sequences at 0 again there.
-    public void restartSequencesAt(int renamedEpoch) {
-        leaderAppender()
-                .renamed(() -> new Rename(endOffsetForEpoch(renamedEpoch - 1).offset(), view().localLogStartOffset()));
-    }
-
-    /// @deprecated the time has no effect; use [#restartSequencesAt(int)]
-    @Deprecated
+    ///
+    /// @param deletedMs when it was deleted under its former name
     public void restartSequencesAt(int renamedEpoch, long deletedMs) {
-        restartSequencesAt(renamedEpoch);
+        leaderAppender()
+                .renamed(() -> new Rename(
+                        endOffsetForEpoch(renamedEpoch - 1).offset(), view().localLogStartOffset(), deletedMs));
     }
 
     /// Writes an epoch without records to the epoch file, for a replica whose records are committed in it. Nothing

@@ -306,7 +306,9 @@ public final class Partition {
             followerAppends.beginLeading();
             log.beginEpoch(registration.leaderEpoch());
             if (registration.history().renamedEpoch() > 0) {
-                log.restartSequencesAt(registration.history().renamedEpoch());
+                log.restartSequencesAt(
+                        registration.history().renamedEpoch(),
+                        registration.history().deletedMs());
             }
             if (registration.replicas().size() > 1 && !prepareToCommitInherited(registration)) {
                 follow(registration.leaderEpoch(), PartitionRegistration.NO_LEADER, Errors.NOT_LEADER_OR_FOLLOWER);

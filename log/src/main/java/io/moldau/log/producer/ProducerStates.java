@@ -184,7 +184,7 @@ public final class ProducerStates {
                 return outOfOrder(batch, "sequence " + asked.lowestSequence() + " was sent before");
             }
         }
-        if (entry == null) {
+        if (entry == null || rename.seemsToFollow(entry)) {
             return null;
         }
         if (batch.producerEpoch() != entry.producerEpoch) {
@@ -193,7 +193,9 @@ public final class ProducerStates {
                     ? null
                     : outOfOrder(batch, "a new epoch begins with sequence 0");
         }
-        return isInOrder(entry, first) || rename.mayFollowAllOf(entry)
+        // In doubt, a restart or a retry is stored: rejecting either ends librdkafka.
+        return isInOrder(entry, first)
+                        || (rename.mayFollow(entry) && (first == 0 || entry.find(first, batch.lastSequence()) >= 0))
                 ? null
                 : outOfOrder(batch, "the last sequence in the log is " + entry.lastSequence());
     }

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ProducerStatesTest {
 
@@ -63,7 +65,7 @@ class ProducerStatesTest {
         send(0, 0, 1);
         send(0, 1, 1);
         send(0, 2, 1);
-        rename = new Rename(nextOffset, 0);
+        rename = new Rename(nextOffset, 0, 0);
 
         assertThat(send(0, 0, 1)).isEqualTo(SequenceCheck.IN_ORDER);
         assertThat(error(send(0, 2, 1))).as("before its predecessor").isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
@@ -78,7 +80,7 @@ class ProducerStatesTest {
         send(0, 0, 1);
         send(0, 1, 1);
         send(0, 2, 1);
-        rename = new Rename(nextOffset, 0);
+        rename = new Rename(nextOffset, 0, 0);
 
         assertThat(send(0, 1, 1)).isEqualTo(SequenceCheck.IN_ORDER);
         assertThat(send(0, 2, 1)).isEqualTo(SequenceCheck.IN_ORDER);
@@ -91,7 +93,7 @@ class ProducerStatesTest {
     void aProducerMayStartAnywhereUnderANewName() {
         send(0, 0, 2);
         send(0, 2, 2);
-        rename = new Rename(nextOffset, 0);
+        rename = new Rename(nextOffset, 0, 0);
 
         for (int sequence = 1; sequence <= 4; sequence++) {
             assertThat(send(0, sequence, 1)).isEqualTo(SequenceCheck.IN_ORDER);
@@ -102,7 +104,7 @@ class ProducerStatesTest {
     void aRemovedBatchIsADuplicateIfTheSequencesRunOnToOneUnderTheNewName() {
         send(0, 2, 1);
         send(0, 3, 1);
-        rename = new Rename(1, 1);
+        rename = new Rename(1, 1, 999);
 
         assertThat(send(0, 2, 1)).isEqualTo(new SequenceCheck.Duplicate(0, 0, 1000));
         assertThat(send(0, 3, 1)).isEqualTo(new SequenceCheck.Duplicate(1, 1, 1000));
@@ -114,7 +116,7 @@ class ProducerStatesTest {
         send(0, 0, 1);
         send(0, 1, 1);
         send(0, 2, 1);
-        rename = new Rename(3, 3);
+        rename = new Rename(3, 3, 999);
 
         assertThat(send(0, 0, 1)).isEqualTo(SequenceCheck.IN_ORDER);
         assertThat(error(send(0, 2, 1))).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
@@ -122,9 +124,38 @@ class ProducerStatesTest {
     }
 
     @Test
+    void aLaterEpochMayStartAnywhereUnderANewName() {
+        send(0, 0, 1);
+        rename = new Rename(nextOffset, 0, 0);
+
+        assertThat(send(1, 3, 1)).isEqualTo(SequenceCheck.IN_ORDER);
+    }
+
+    /// The Java client splits a batch that is too large, and sends its parts after the next one.
+    @Test
+    void removedBatchesFromBeforeTheDeletionAreNoDuplicatesThoughANewOneContinuesThem() {
+        send(0, 0, 1);
+        send(0, 1, 1);
+        rename = new Rename(2, 2, 1000);
+
+        assertThat(send(0, 2, 1)).isEqualTo(SequenceCheck.IN_ORDER);
+        assertThat(error(send(0, 0, 1))).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+    }
+
+    /// After a leader change, the Java client can send its next batch ahead of its retries.
+    @ParameterizedTest
+    @CsvSource({"999, false", "1000, true"})
+    void aGapAfterRemovedBatchesIsAcceptedOnlyIfTheyPrecedeTheDeletion(long deletedMs, boolean accepted) {
+        send(0, 0, 2);
+        rename = new Rename(2, 2, deletedMs);
+
+        assertThat(send(0, 4, 1) instanceof SequenceCheck.InOrder).isEqualTo(accepted);
+    }
+
+    @Test
     void sequencesContinueWhenTheOldNameReturns() {
         send(0, 0, 2);
-        rename = new Rename(nextOffset, 0);
+        rename = new Rename(nextOffset, 0, 0);
 
         assertThat(send(0, 2, 1)).isEqualTo(SequenceCheck.IN_ORDER);
     }

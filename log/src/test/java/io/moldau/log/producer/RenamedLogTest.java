@@ -27,9 +27,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// A producer writes to a log before and after its topic is undeleted under another name.
 class RenamedLogTest {
     private static final long PRODUCER = 7;
+    private static final long DELETED_MS = 1_700_000_000_000L;
     private static final long MAX_AHEAD_MS = LogConfig.DEFAULTS.timestampAfterMaxMs();
 
-    private final MockTime time = new MockTime(1_700_000_000_000L, 0);
+    private final MockTime time = new MockTime(DELETED_MS, 0);
     private final SimulatedStorage storage = new SimulatedStorage(time, new Random(3));
     private int leaderEpoch;
 
@@ -51,18 +52,17 @@ class RenamedLogTest {
     void aProducerContinuesAfterItsBatchesUnderTheNewNameWereRemoved(long stored, long retried) throws IOException {
         try (var dirs = open()) {
             var log = log(dirs);
-            long deletedMs = time.milliseconds();
             lead(log);
-            append(log, 0, deletedMs + stored);
-            append(log, 1, deletedMs + stored);
+            append(log, 0, DELETED_MS + stored);
+            append(log, 1, DELETED_MS + stored);
             removeAll(log);
             lead(log);
 
-            assertThat(append(log, 1, deletedMs + retried))
+            assertThat(append(log, 1, DELETED_MS + retried))
                     .as("a retry that could also be a new batch")
                     .isInstanceOf(AppendOutcome.Appended.class);
-            assertThat(append(log, 1, deletedMs + retried)).isInstanceOf(AppendOutcome.Duplicate.class);
-            assertThat(append(log, 2, deletedMs + retried)).isInstanceOf(AppendOutcome.Appended.class);
+            assertThat(append(log, 1, DELETED_MS + retried)).isInstanceOf(AppendOutcome.Duplicate.class);
+            assertThat(append(log, 2, DELETED_MS + retried)).isInstanceOf(AppendOutcome.Appended.class);
         }
     }
 
@@ -124,10 +124,10 @@ class RenamedLogTest {
         return dirs.getOrCreate(new TopicIdPartition(new Uuid(1, 2), new TopicPartition("t", 0)), LogConfig.DEFAULTS);
     }
 
-    /// The topic was renamed in the first epoch.
+    /// The topic was renamed in the first epoch, and deleted when the test began.
     private void lead(PartitionLog log) {
         log.beginEpoch(++leaderEpoch);
-        log.restartSequencesAt(1);
+        log.restartSequencesAt(1, DELETED_MS);
     }
 
     private static void removeAll(PartitionLog log) {

@@ -10,7 +10,7 @@ import io.moldau.metadata.record.PartitionHistoryRecord;
 /// @param addedMs when that was, by the controller's clock; else 0
 /// @param renamedEpoch the first leader epoch after the last undelete under another name, or after a recovery
 ///     that may have lost one; 0 if there was none
-/// @param deletedMs of the deletion before that undelete, or of that recovery; only earlier releases use it
+/// @param deletedMs of the deletion before that undelete, or of that recovery
 public record PartitionHistory(int firstEpoch, long addedMs, int renamedEpoch, long deletedMs) {
 
     public static final PartitionHistory NONE = new PartitionHistory(0, 0, 0, 0);
