@@ -91,7 +91,8 @@ final class RaftFiles {
             long term = Math.max(
                     Math.max(log.lastTerm(), mark == null ? 0 : mark.term()), snapshot == null ? 0 : snapshot.term());
             restoreVote(current.resolve("raft-meta"), term);
-            if (log.first() == 0 || mark == null) {
+            if (log.first() == 0) {
+                // Such a log has all changes of the voters.
                 deleteEmptyVoters();
             }
             restoreVoters();
@@ -345,9 +346,8 @@ final class RaftFiles {
                         .toList();
     }
 
-    /// A full disk at the first write of the voters leaves an empty file and no mark. A log from entry 0 on has all
-    /// voters, and a controller that has applied nothing gets them from the leader.
-    private void deleteEmptyVoters() throws IOException {
+    /// A full disk at the first write of the voters leaves an empty file and no mark.
+    void deleteEmptyVoters() throws IOException {
         if (voters.read() == null && StrictFiles.exists(votersFile()) && Files.size(votersFile()) == 0) {
             Files.delete(votersFile());
         }

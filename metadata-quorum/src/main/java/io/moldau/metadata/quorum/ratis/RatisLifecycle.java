@@ -194,6 +194,10 @@ final class RatisLifecycle {
 
     private void startServer(RatisStateMachine machine) throws IOException {
         names.settle();
+        if (!directory.isVoter()) {
+            // The leader that adds it sends the voters.
+            files.deleteEmptyVoters();
+        }
         snapshots.found(files.check());
         List<Voter> first = owner.firstVoters();
         boolean invited = owner.isInvited();

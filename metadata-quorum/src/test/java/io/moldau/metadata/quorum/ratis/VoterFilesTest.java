@@ -2,6 +2,7 @@ package io.moldau.metadata.quorum.ratis;
 
 import static io.moldau.metadata.quorum.ratis.OperatedQuorum.IDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.common.FaultHandler;
 import io.moldau.common.MoldauVersion;
@@ -10,6 +11,7 @@ import io.moldau.metadata.quorum.ratis.OperatedQuorum.Member;
 import io.moldau.testing.Await;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -70,19 +72,51 @@ class VoterFilesTest {
         }
     }
 
-    /// The same while a controller receives its first snapshot.
+    /// A full disk leaves the same while a controller receives its first snapshot.
     @Test
-    void anEmptyFileOfVotersIsIgnoredBeforeTheFirstAppliedEntry() throws Exception {
-        try (var quorum = new OperatedQuorum(root)) {
-            quorum.start(List.of(1));
-            Path voters = quorum.member(1).groupDirectory().resolve("current/raft-meta.conf");
-            quorum.stop(List.of(1));
-            Files.write(voters, new byte[0]);
+    void anEmptyFileOfVotersDoesNotKeepAControllerFromJoining() throws Exception {
+        try (var quorum =
+                new OperatedQuorum(root).foundAt(MoldauVersion.LEVEL_2).founded()) {
+            quorum.convertToDynamic();
+            quorum.startDynamic(4);
+            quorum.add(4);
+            quorum.awaitEverywhere("founded");
+            quorum.member(4).quorum.takeSnapshot().get();
+            quorum.remove(4);
+            quorum.await("the removal", quorum.member(4).quorum::isObserver);
+            stopWithOnlyASnapshot(quorum, 4);
+            quorum.open(4).markVoter(false);
 
-            quorum.founded();
+            quorum.startDynamic(4);
+            quorum.add(4);
 
+            quorum.write("later");
+            quorum.awaitEverywhere("later");
             assertThat(quorum.faults.faults()).isEmpty();
         }
+    }
+
+    /// It could take itself for the only voter.
+    @Test
+    void aVoterThatCannotKnowTheOthersIsRefused() throws Exception {
+        try (var quorum = new OperatedQuorum(root).founded()) {
+            quorum.member(1).quorum.takeSnapshot().get();
+            stopWithOnlyASnapshot(quorum, 1);
+
+            assertThatThrownBy(() -> quorum.start(1, List.of(1))).hasMessageContaining("the voters are unknown");
+        }
+    }
+
+    private static void stopWithOnlyASnapshot(OperatedQuorum quorum, int id) throws IOException {
+        Path current = quorum.member(id).groupDirectory().resolve("current");
+        quorum.stop(List.of(id));
+        for (Path segment : RaftLogFiles.files(current)) {
+            Files.delete(segment);
+        }
+        for (String mark : List.of("commit.mark", "log.mark", "voters.mark")) {
+            Files.deleteIfExists(quorum.directory(id).resolve(mark));
+        }
+        Files.write(current.resolve("raft-meta.conf"), new byte[0]);
     }
 
     /// A start would not open its log by itself, so it must not become a voter that the others rely on.
