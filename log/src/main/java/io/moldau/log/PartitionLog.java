@@ -485,14 +485,19 @@ public final class PartitionLog implements ScrubbedLog {
         content.beginEpoch(leaderEpoch);
     }
 
-    /// For a leader that has begun its epoch: the topic has had its current name since `renamedEpoch`.
-    /// Producers may start their sequences at 0 again there.
+    /// For a leader: the topic has had its current name since `renamedEpoch`. Producers may start their sequences
+    /// again there. Call it before [#beginEpoch]: only then does a log without that epoch show that its
+    /// removed batches have a former name.
     ///
     /// @param deletedMs when it was deleted under its former name
     public void restartSequencesAt(int renamedEpoch, long deletedMs) {
+        int latest = view().latestEpoch();
+        boolean exact = latest >= 0 && latest < renamedEpoch;
         leaderAppender()
                 .renamed(() -> new Rename(
-                        endOffsetForEpoch(renamedEpoch - 1).offset(), view().localLogStartOffset(), deletedMs));
+                        endOffsetForEpoch(renamedEpoch - 1).offset(),
+                        exact ? 0 : view().localLogStartOffset(),
+                        deletedMs));
     }
 
     /// Writes an epoch without records to the epoch file, for a replica whose records are committed in it. Nothing

@@ -304,12 +304,12 @@ public final class Partition {
             }
             deferredElection = null;
             followerAppends.beginLeading();
-            log.beginEpoch(registration.leaderEpoch());
             if (registration.history().renamedEpoch() > 0) {
                 log.restartSequencesAt(
                         registration.history().renamedEpoch(),
                         registration.history().deletedMs());
             }
+            log.beginEpoch(registration.leaderEpoch());
             if (registration.replicas().size() > 1 && !prepareToCommitInherited(registration)) {
                 follow(registration.leaderEpoch(), PartitionRegistration.NO_LEADER, Errors.NOT_LEADER_OR_FOLLOWER);
                 return;

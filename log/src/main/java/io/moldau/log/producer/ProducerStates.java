@@ -57,7 +57,7 @@ public final class ProducerStates {
         }
         if (entry != null && fromClient && entry.producerEpoch == epoch) {
             int seen = entry.find(batch.baseSequence(), batch.lastSequence());
-            if (seen >= 0 && rename.precedes(entry, seen)) {
+            if (seen >= 0 && rename.isRetry(entry, seen, timeOf(batch))) {
                 long last = entry.lastOffset(seen);
                 return new SequenceCheck.Duplicate(last - entry.offsetDelta(seen), last, entry.timestamp(seen));
             }
@@ -184,7 +184,7 @@ public final class ProducerStates {
                 return outOfOrder(batch, "sequence " + asked.lowestSequence() + " was sent before");
             }
         }
-        if (entry == null || rename.seemsToFollow(entry)) {
+        if (entry == null || rename.follows(entry)) {
             return null;
         }
         if (batch.producerEpoch() != entry.producerEpoch) {

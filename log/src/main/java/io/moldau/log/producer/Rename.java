@@ -3,7 +3,8 @@ package io.moldau.log.producer;
 /// Where a log's topic got its current name. Clients count sequences by name, so they can start at 0 again there.
 ///
 /// @param offset the first one under that name, or the local log start if that is later
-/// @param localStart below it the log no longer has the leader epochs that show on which side a batch is
+/// @param localStart below it the log no longer has the leader epochs that show on which side a batch is; 0 if
+///     `offset` is exact
 /// @param deletedMs when the topic was deleted under its former name
 /// @param latestTimestamp has no effect: the topic's limit for timestamps may have changed since
 public record Rename(long offset, long localStart, long deletedMs, long latestTimestamp) {
@@ -18,24 +19,27 @@ public record Rename(long offset, long localStart, long deletedMs, long latestTi
         return offset > localStart ? offset : 0;
     }
 
-    /// Whether the producer's last batch seems to have a former name. It then counts as unknown, as in a new topic.
-    boolean seemsToFollow(ProducerEntry entry) {
-        return entry.batchCount() > 0 && !seemsToPrecede(entry, entry.batchCount() - 1);
+    /// Whether the producer's last batch has a former name. The producer then counts as unknown, as in a new topic.
+    boolean follows(ProducerEntry entry) {
+        return endsBefore(entry, provenOffset());
     }
 
-    /// Whether it is possible. A timestamp cannot exclude that, since the client chooses it.
     boolean mayFollow(ProducerEntry entry) {
-        return entry.batchCount() > 0 && entry.lastOffset(entry.batchCount() - 1) < offset;
+        return endsBefore(entry, offset);
     }
 
-    /// Whether the stored batch has the current name, so that one with its sequences is a retry.
-    boolean precedes(ProducerEntry entry, int stored) {
-        return entry.lastOffset(stored) >= offset
-                || (seemsToPrecede(entry, stored) && !mayFollow(entry) && entry.isContiguousFrom(stored));
-    }
-
-    private boolean seemsToPrecede(ProducerEntry entry, int stored) {
+    /// Whether a batch with the sequences of a stored one is its retry. In doubt it is not, since it would be lost.
+    boolean isRetry(ProducerEntry entry, int stored, long sentTimestamp) {
         long lastOffset = entry.lastOffset(stored);
-        return lastOffset >= offset || (lastOffset >= provenOffset() && entry.timestamp(stored) > deletedMs);
+        long timestamp = entry.timestamp(stored);
+        return lastOffset >= offset
+                || (lastOffset >= provenOffset()
+                        && (timestamp == sentTimestamp || timestamp > deletedMs)
+                        && !mayFollow(entry)
+                        && entry.isContiguousFrom(stored));
+    }
+
+    private static boolean endsBefore(ProducerEntry entry, long offset) {
+        return entry.batchCount() > 0 && entry.lastOffset(entry.batchCount() - 1) < offset;
     }
 }

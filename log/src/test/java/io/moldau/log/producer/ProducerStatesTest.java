@@ -13,7 +13,7 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ProducerStatesTest {
 
@@ -100,11 +100,12 @@ class ProducerStatesTest {
         }
     }
 
-    @Test
-    void aRemovedBatchIsADuplicateIfTheSequencesRunOnToOneUnderTheNewName() {
+    @ParameterizedTest
+    @ValueSource(longs = {999, 1000})
+    void aRemovedBatchIsADuplicateIfTheSequencesRunOnToOneUnderTheNewName(long deletedMs) {
         send(0, 2, 1);
         send(0, 3, 1);
-        rename = new Rename(1, 1, 999);
+        rename = new Rename(1, 1, deletedMs);
 
         assertThat(send(0, 2, 1)).isEqualTo(new SequenceCheck.Duplicate(0, 0, 1000));
         assertThat(send(0, 3, 1)).isEqualTo(new SequenceCheck.Duplicate(1, 1, 1000));
@@ -131,25 +132,14 @@ class ProducerStatesTest {
         assertThat(send(1, 3, 1)).isEqualTo(SequenceCheck.IN_ORDER);
     }
 
-    /// The Java client splits a batch that is too large, and sends its parts after the next one.
-    @Test
-    void removedBatchesFromBeforeTheDeletionAreNoDuplicatesThoughANewOneContinuesThem() {
-        send(0, 0, 1);
-        send(0, 1, 1);
-        rename = new Rename(2, 2, 1000);
-
-        assertThat(send(0, 2, 1)).isEqualTo(SequenceCheck.IN_ORDER);
-        assertThat(error(send(0, 0, 1))).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
-    }
-
     /// After a leader change, the Java client can send its next batch ahead of its retries.
     @ParameterizedTest
-    @CsvSource({"999, false", "1000, true"})
-    void aGapAfterRemovedBatchesIsAcceptedOnlyIfTheyPrecedeTheDeletion(long deletedMs, boolean accepted) {
+    @ValueSource(longs = {999, 1000})
+    void aGapAfterRemovedBatchesIsRejected(long deletedMs) {
         send(0, 0, 2);
         rename = new Rename(2, 2, deletedMs);
 
-        assertThat(send(0, 4, 1) instanceof SequenceCheck.InOrder).isEqualTo(accepted);
+        assertThat(error(send(0, 4, 1))).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
     }
 
     @Test

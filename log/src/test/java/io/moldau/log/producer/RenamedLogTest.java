@@ -88,6 +88,51 @@ class RenamedLogTest {
         }
     }
 
+    @Test
+    void theFirstLeaderKnowsThatAllBatchesOfAnEmptiedLogHaveTheFormerName() throws IOException {
+        try (var dirs = open()) {
+            var log = log(dirs);
+            append(log, DELETED_MS + MAX_AHEAD_MS);
+            removeAll(log);
+            lead(log);
+
+            assertThat(append(log, 5, DELETED_MS)).isInstanceOf(AppendOutcome.Appended.class);
+        }
+    }
+
+    /// A sole replica keeps its leader epoch across a clean restart.
+    @Test
+    void aLeaderThatStartsAgainInTheSameEpochRejectsAGap() throws IOException {
+        try (var dirs = open()) {
+            var log = log(dirs);
+            lead(log);
+            append(log, DELETED_MS);
+            removeAll(log);
+            leaderEpoch--;
+            lead(log);
+
+            assertThat(append(log, 5, DELETED_MS)).isInstanceOf(AppendOutcome.Rejected.class);
+        }
+    }
+
+    /// The Java client splits a batch that is too large, and sends its parts after the next one.
+    @ParameterizedTest(name = "leader epochs since the rename: {0}")
+    @ValueSource(ints = {1, 2})
+    void removedBatchesAreNoDuplicatesThoughANewOneContinuesThem(int epochs) throws IOException {
+        try (var dirs = open()) {
+            var log = log(dirs);
+            append(log, 0, DELETED_MS);
+            append(log, 1, DELETED_MS);
+            removeAll(log);
+            for (int i = 0; i < epochs; i++) {
+                lead(log);
+            }
+
+            assertThat(append(log, 2, DELETED_MS + 1)).isInstanceOf(AppendOutcome.Appended.class);
+            assertThat(append(log, 0, DELETED_MS + 1)).isInstanceOf(AppendOutcome.Rejected.class);
+        }
+    }
+
     /// The leader rejects a batch of an unknown producer while an earlier one of it may still be retried.
     @ParameterizedTest(name = "after a restart: {0}, removed: {1}")
     @CsvSource({"false, false", "true, false", "false, true"})
@@ -126,8 +171,8 @@ class RenamedLogTest {
 
     /// The topic was renamed in the first epoch, and deleted when the test began.
     private void lead(PartitionLog log) {
-        log.beginEpoch(++leaderEpoch);
         log.restartSequencesAt(1, DELETED_MS);
+        log.beginEpoch(++leaderEpoch);
     }
 
     private static void removeAll(PartitionLog log) {
