@@ -86,11 +86,16 @@ class RenamedTopicTest {
                     "the new name",
                     () -> cluster.node(1).metadata().image().topics().topic("new") != null);
 
+            // Not the first producer: it requests the old name itself once that is unknown, which creates the topic.
+            try (var other = producer(cluster, Map.of())) {
+                assertThat(other.partitionsFor("new")).hasSize(1);
+            }
+            assertThat(admin.listTopics().names().get().contains("old")).isEqualTo(reused);
+
             assertThat(producer.partitionsFor("new")).hasSize(1);
 
             var latest = Map.of(new TopicPartition("new", 0), OffsetSpec.latest());
             assertThat(admin.listOffsets(latest).all().get()).hasSize(1);
-            assertThat(admin.listTopics().names().get().contains("old")).isEqualTo(reused);
             assertThat(producer.send(record("new", 1)).get().offset()).isEqualTo(1);
         }
     }
