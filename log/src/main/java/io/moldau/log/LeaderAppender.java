@@ -88,11 +88,8 @@ final class LeaderAppender {
     boolean mayKnowProducer(long producerId) {
         content.lock();
         try {
-            long renamedAt = rename().offset();
-            var state = content.state();
-            return state.open()
-                    ? producers.states().knowsSince(producerId, renamedAt)
-                    : state.view().logEndOffset() > 0;
+            content.opened();
+            return producers.states().knowsSince(producerId, rename().offset());
         } finally {
             content.unlock();
         }

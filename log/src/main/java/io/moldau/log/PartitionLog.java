@@ -576,7 +576,7 @@ public final class PartitionLog implements ScrubbedLog {
     }
 
     /// False if the log remembers nothing of the producer, or only batches under a former name of the topic.
-    /// Opens no file to find that out, unless the topic was renamed.
+    /// Opens the log's files, as an append does.
     public boolean mayKnowProducer(long producerId) {
         return leaderAppender().mayKnowProducer(producerId);
     }

@@ -157,6 +157,17 @@ class ProducerEvictionTest {
     }
 
     @Test
+    void aLogThatWasNotUsedSinceTheStartKnowsOnlyItsOwnProducers() throws IOException {
+        try (var dirs = open(SMALL_HEAP)) {
+            append(log(dirs, 0), 1, 0, false);
+        }
+        try (var dirs = open(SMALL_HEAP)) {
+            assertThat(log(dirs, 0).mayKnowProducer(2)).isFalse();
+            assertThat(log(dirs, 0).mayKnowProducer(1)).isTrue();
+        }
+    }
+
+    @Test
     void theLongestIdleGoFirst() throws IOException {
         try (var dirs = open(SMALL_HEAP)) {
             for (int id = 1; id <= 440; id++) {
