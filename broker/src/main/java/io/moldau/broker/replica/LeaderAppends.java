@@ -1,5 +1,6 @@
 package io.moldau.broker.replica;
 
+import io.moldau.broker.replica.BatchOrder.Sent;
 import io.moldau.broker.replica.Partition.QueuedAppend;
 import io.moldau.broker.replica.Partition.Role;
 import io.moldau.common.ApiException;
@@ -12,7 +13,6 @@ import io.moldau.log.producer.TransactionTerms;
 import io.moldau.log.producer.VerificationGuard;
 import io.moldau.log.storage.StorageException;
 import io.moldau.wire.protocol.BufferRecords;
-import io.moldau.wire.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -24,12 +24,12 @@ final class LeaderAppends {
 
     private final Partition partition;
     private final PartitionLog log;
-    private final RefusedProducers refusedProducers;
+    private final BatchOrder order;
 
     LeaderAppends(Partition partition) {
         this.partition = partition;
         this.log = partition.log();
-        this.refusedProducers = new RefusedProducers(partition.services.withoutReplica());
+        this.order = new BatchOrder(partition);
     }
 
     void appendAsLeader(BufferRecords records, AppendTerms terms, AppendCallback callback) {
@@ -61,14 +61,14 @@ final class LeaderAppends {
         private final BufferRecords records;
         private final AppendTerms terms;
         private final AppendCallback callback;
-        private final long producerId;
+        private final Sent batch;
         private final AtomicReference<Stage> stage = new AtomicReference<>(Stage.WAITING);
 
         WaitingAppend(BufferRecords records, AppendTerms terms, AppendCallback callback) {
             this.records = records;
             this.terms = terms;
             this.callback = callback;
-            this.producerId = producerId(records.buffer());
+            this.batch = Sent.of(records.buffer());
         }
 
         @Override
@@ -96,16 +96,8 @@ final class LeaderAppends {
             if (!terms.origin().isClient() || stage.get() == Stage.RESPONDED) {
                 return;
             }
-            if (producerId != RecordBatch.NO_PRODUCER_ID) {
-                // First, or the producer's next batch could pass this one when the disk responds.
-                partition
-                        .services
-                        .withoutReplica()
-                        .refused(
-                                producerId,
-                                Errors.KAFKA_STORAGE_ERROR,
-                                partition.services.time().nanoseconds());
-            }
+            // First, or the producer's next batch could pass this one when the disk responds.
+            order.rejectedByHungDisk(batch);
             Stage before = stage.getAndSet(Stage.RESPONDED);
             if (before == Stage.RUNNING) {
                 // It may still be appended. The connection's later responses must not wait for that.
@@ -137,11 +129,7 @@ final class LeaderAppends {
                         Errors.NOT_LEADER_OR_FOLLOWER,
                         "this broker does not lead " + partition.topicPartition(),
                         List.of());
-        long producerId = producerId(records.buffer());
-        if (producerId != RecordBatch.NO_PRODUCER_ID
-                && (refused.error() == Errors.NOT_LEADER_OR_FOLLOWER || refused.error() == Errors.REQUEST_TIMED_OUT)) {
-            producerRefused(producerId, refused.error());
-        }
+        producerRefused(records.buffer(), refused.error());
         return refused;
     }
 
@@ -162,9 +150,11 @@ final class LeaderAppends {
         });
     }
 
-    void producerRefused(long producerId, Errors error) {
-        partition.mailbox.submit(() -> refusedProducers.refused(
-                producerId, error, partition.services.time().nanoseconds()));
+    void producerRefused(ByteBuffer batches, Errors error) {
+        Sent batch = Sent.of(batches);
+        if (batch.isIdempotent()) {
+            partition.mailbox.submit(() -> order.rejected(batch, error));
+        }
     }
 
     @Nullable
@@ -194,77 +184,26 @@ final class LeaderAppends {
         }
     }
 
-    /// Inside the mailbox. A gap after refused records is refused as they were, see [RefusedProducers].
+    /// Inside the mailbox. A gap after rejected records is rejected with a retriable error, see [BatchOrder].
     private AppendOutcome append(ByteBuffer batches, AppendTerms terms) {
-        if (terms.origin().isClient()
-                && (refusedProducers.any()
-                        || partition.services.withoutReplica().any())) {
-            Errors overtaken = overtakesFirstBatch(batches);
-            if (overtaken != Errors.NONE) {
-                return refusedBefore(overtaken);
+        if (terms.origin().isClient()) {
+            Errors overtaking = order.check(batches);
+            if (overtaking != Errors.NONE) {
+                return refusedBefore(overtaking);
             }
         }
         AppendOutcome outcome = appendIfAllowed(batches, terms);
         if (!(outcome instanceof AppendOutcome.Rejected refused)) {
             return outcome;
         }
-        switch (refused.error()) {
-            case NOT_LEADER_OR_FOLLOWER, NOT_ENOUGH_REPLICAS, KAFKA_STORAGE_ERROR -> {
-                long producerId = producerId(batches);
-                if (producerId != RecordBatch.NO_PRODUCER_ID) {
-                    refusedProducers.refused(
-                            producerId,
-                            refused.error(),
-                            partition.services.time().nanoseconds());
-                }
-            }
-            case OUT_OF_ORDER_SEQUENCE_NUMBER -> {
-                Errors lately = refusedLately(producerId(batches));
-                if (lately != Errors.NONE) {
-                    return refusedBefore(lately);
-                }
-            }
-            default -> {}
-        }
-        return outcome;
-    }
-
-    /// Why records were refused that may belong before this batch, where it would be the producer's first in the log.
-    private Errors overtakesFirstBatch(ByteBuffer batches) {
-        long producerId = producerId(batches);
-        if (producerId == RecordBatch.NO_PRODUCER_ID
-                || batches.getInt(batches.position() + RecordBatch.BASE_SEQUENCE_OFFSET) <= 0
-                || !partition.isLeader()) {
-            return Errors.NONE;
-        }
-        Errors lately = refusedLately(producerId);
-        try {
-            return lately == Errors.NONE || log.mayKnowProducer(producerId) ? Errors.NONE : lately;
-        } catch (StorageException e) {
-            partition.services.onStorageFailure().accept(e);
-            return Errors.KAFKA_STORAGE_ERROR;
-        } catch (ApiException e) {
-            return e.error();
-        }
-    }
-
-    private Errors refusedLately(long producerId) {
-        long now = partition.services.time().nanoseconds();
-        Errors here = refusedProducers.lately(producerId, now);
-        return here != Errors.NONE ? here : partition.services.withoutReplica().lately(producerId, now);
+        Sent batch = Sent.of(batches);
+        order.rejected(batch, refused.error());
+        Errors recent = refused.error() == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER ? order.recentError(batch) : Errors.NONE;
+        return recent == Errors.NONE ? outcome : refusedBefore(recent);
     }
 
     private static AppendOutcome refusedBefore(Errors error) {
         return rejected(error, "earlier records were rejected: send those again first");
-    }
-
-    /// Of bytes that nobody has checked yet.
-    static long producerId(ByteBuffer batches) {
-        int first = batches.position();
-        return batches.remaining() >= RecordBatch.HEADER_SIZE
-                        && batches.get(first + RecordBatch.MAGIC_OFFSET) == RecordBatch.MAGIC_V2
-                ? batches.getLong(first + RecordBatch.PRODUCER_ID_OFFSET)
-                : RecordBatch.NO_PRODUCER_ID;
     }
 
     private AppendOutcome appendIfAllowed(ByteBuffer batches, AppendTerms terms) {

@@ -19,6 +19,7 @@ import io.moldau.metadata.image.TierPointer;
 import io.moldau.metadata.partition.LeaderRecoveryState;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.wire.protocol.BufferRecords;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -71,6 +72,7 @@ public final class Partition {
             Replication replication,
             ReplicaMetrics metrics,
             RefusedProducers withoutReplica,
+            RejectedSequences rejectedSequences,
             ReplicationThrottle balanceThrottle,
             AtomicReference<RemoteLog> remote,
             Map<Path, DirectoryWriters> writers) {}
@@ -80,7 +82,7 @@ public final class Partition {
     /// Long enough to find the gap between two appends of a busy partition.
     private static final int TRIES_TO_PAUSE = 100_000;
 
-    private final TopicIdPartition id;
+    final TopicIdPartition id;
     private final PartitionLog log;
     private final TopicTraffic traffic;
 
@@ -498,9 +500,9 @@ public final class Partition {
         leaderAppends.appendQueued(next);
     }
 
-    /// Records of the producer were refused before they came here, for a reason that passes: see [RefusedProducers].
-    public void producerRefused(long producerId, Errors error) {
-        leaderAppends.producerRefused(producerId, error);
+    /// Records of the producer were refused before they came here, for a reason that passes: see [BatchOrder].
+    public void producerRefused(ByteBuffer batches, Errors error) {
+        leaderAppends.producerRefused(batches, error);
     }
 
     /// Says that the transaction coordinator is going to be asked about a transaction of the producer.

@@ -17,7 +17,6 @@ import io.moldau.log.storage.StorageException;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
-import io.moldau.wire.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -126,6 +125,7 @@ public final class PartitionRegistry implements AutoCloseable {
                 replication,
                 metrics,
                 new RefusedProducers(),
+                new RejectedSequences(),
                 // Short samples, so that a copy is spread over each second.
                 new ReplicationThrottle(time::nanoseconds, 50, TimeUnit.MILLISECONDS.toNanos(100)),
                 new AtomicReference<>(),
@@ -249,16 +249,27 @@ public final class PartitionRegistry implements AutoCloseable {
     }
 
     /// These records were refused because their partition is not here, which it may be in a moment: see
-    /// [RefusedProducers].
-    public void refusedWithoutReplica(ByteBuffer batches) {
-        long producerId = LeaderAppends.producerId(batches);
-        if (producerId != RecordBatch.NO_PRODUCER_ID) {
-            services.withoutReplica()
-                    .refused(
-                            producerId,
-                            Errors.NOT_LEADER_OR_FOLLOWER,
-                            services.time().nanoseconds());
+    /// [BatchOrder].
+    ///
+    /// @param topicName null if the request has only an id that is not known
+    public void refusedWithoutReplica(ByteBuffer batches, @Nullable String topicName, Uuid topicId, int partition) {
+        BatchOrder.Sent batch = BatchOrder.Sent.of(batches);
+        if (!batch.isIdempotent()) {
+            return;
         }
+        long now = services.time().nanoseconds();
+        services.withoutReplica().refused(batch.producerId(), Errors.NOT_LEADER_OR_FOLLOWER, now);
+        RejectedSequences sequences = services.rejectedSequences();
+        if (topicName == null) {
+            sequences.rejected(batch.producerId(), topicId, partition, batch.sequence(), now);
+        } else {
+            sequences.rejected(batch.producerId(), new TopicPartition(topicName, partition), batch.sequence(), now);
+        }
+    }
+
+    /// For how many pairs of producer and partition the node remembers a rejected batch.
+    public int rejectedSequenceCount() {
+        return services.rejectedSequences().size();
     }
 
     /// The name of the topic with that id.

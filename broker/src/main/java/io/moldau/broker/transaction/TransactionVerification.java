@@ -197,7 +197,7 @@ public final class TransactionVerification {
             boolean adds = next.terms().transaction().check() == TransactionTerms.Check.ADDED;
             var told = forProducer(error, adds, next.knowsAbortable());
             if (told == Errors.NOT_ENOUGH_REPLICAS || told == Errors.CONCURRENT_TRANSACTIONS) {
-                next.partition().producerRefused(key.producerId(), told);
+                next.partition().producerRefused(next.records().buffer(), told);
             }
             next.records().release();
             next.callback().appended(rejected(told));

@@ -325,14 +325,14 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
         }
 
         private Partition replicaFor(TopicProduceData topic, PartitionProduceData data) {
+            String name = null;
             try {
-                String name =
-                        context.apiVersion() >= TOPIC_ID_VERSION ? partitions.topicName(topic.topicId()) : topic.name();
+                name = context.apiVersion() >= TOPIC_ID_VERSION ? partitions.topicName(topic.topicId()) : topic.name();
                 refuseIdOfRenamedTopic(topic);
                 return partitions.online(new TopicPartition(name, data.index()));
             } catch (ApiException e) {
                 if (data.records() instanceof BufferRecords records) {
-                    partitions.refusedWithoutReplica(records.buffer());
+                    partitions.refusedWithoutReplica(records.buffer(), name, topic.topicId(), data.index());
                 }
                 throw e;
             }

@@ -77,6 +77,7 @@ public final class DataComponent implements Component {
     @Override
     public void report(MetricValues metrics) {
         metrics.add("moldau_log_idle_session_verified_bytes_total", stalled.verifiedBytes());
+        metrics.add("moldau_replica_rejected_sequences", services.partitions().rejectedSequenceCount());
     }
 
     @Override

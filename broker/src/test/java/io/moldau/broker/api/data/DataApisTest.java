@@ -176,7 +176,7 @@ class DataApisTest {
 
     @Test
     void norOneThatWasRefusedByThePartition() {
-        node.partition("t", 0).producerRefused(7, Errors.NOT_ENOUGH_REPLICAS);
+        node.partition("t", 0).producerRefused(inSequence(7, 0), Errors.NOT_ENOUGH_REPLICAS);
 
         assertThat(produceInSequence(7, 1)).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
 
@@ -184,11 +184,15 @@ class DataApisTest {
         assertThat(produceInSequence(7, 1)).isEqualTo(Errors.NONE);
     }
 
-    private Errors produceInSequence(long producerId, int sequence) {
-        var batch = new BatchBuilder()
+    private static ByteBuffer inSequence(long producerId, int sequence) {
+        return new BatchBuilder()
                 .producer(producerId, (short) 0, sequence)
                 .append(1, null, new byte[1])
                 .build();
+    }
+
+    private Errors produceInSequence(long producerId, int sequence) {
+        var batch = inSequence(producerId, sequence);
         return Errors.forCode(produced(9, produce(-1, 0, HeapRecords.of(batch))).errorCode());
     }
 
@@ -330,11 +334,11 @@ class DataApisTest {
                 .isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
     }
 
-    private PartitionRegistration registered(List<Integer> replicas, List<Integer> isr, int leader, int epoch) {
+    static PartitionRegistration registered(List<Integer> replicas, List<Integer> isr, int leader, int epoch) {
         return registered(replicas, isr, leader, epoch, epoch);
     }
 
-    private PartitionRegistration registered(
+    private static PartitionRegistration registered(
             List<Integer> replicas, List<Integer> isr, int leader, int epoch, int partitionEpoch) {
         return new PartitionRegistration(
                 replicas,

@@ -30,6 +30,10 @@ final class ReplicaCatalog {
     static final MetricDefinition PRODUCER_IDS = gauge(
             "kafka_server_replicamanager_produceridcount",
             "Idempotent and transactional producer states on this node.");
+    static final MetricDefinition REJECTED_SEQUENCES = gauge(
+            "moldau_replica_rejected_sequences",
+            "Pairs of producer and partition whose last rejected batch is remembered, so that no later one is stored"
+                    + " before it. At most 10,000.");
     static final MetricDefinition OPEN_TRANSACTIONS =
             gauge("moldau_log_open_transactions", "Open transactions on this node, counted for each partition.");
     static final MetricDefinition REASSIGNING = gauge(
@@ -98,6 +102,7 @@ final class ReplicaCatalog {
             AT_MIN_ISR,
             OFFLINE_REPLICAS,
             PRODUCER_IDS,
+            REJECTED_SEQUENCES,
             OPEN_TRANSACTIONS,
             REASSIGNING,
             ISR_SHRINKS,

@@ -1,0 +1,94 @@
+package io.moldau.broker.replica;
+
+import io.moldau.common.TopicIdPartition;
+import io.moldau.common.TopicPartition;
+import io.moldau.common.Uuid;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// The first sequence of the batch that this node rejected last, for each producer and partition. Thread-safe.
+///
+/// A log cannot see a gap before a producer's first batch. If it stored a batch that was sent behind a rejected one,
+/// librdkafka would report both as delivered. Sequences rise until the producer has read the rejection and retries
+/// from its earliest batch, so they identify such a batch however late it arrives.
+final class RejectedSequences {
+
+    /// Twice the longest time for which librdkafka can wait for a response. It retries on a new connection then.
+    static final long KEPT_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    static final int MOST = 10_000;
+
+    /// @param topicHash of the name or id, since a client may send 32 kB as a name
+    private record Key(long producerId, int topicHash, int partition) {}
+
+    private record Rejection(int sequence, long nanos) {}
+
+    private final SequencedMap<Key, Rejection> rejections = new LinkedHashMap<>();
+    private volatile long latestNanos;
+    private volatile int size;
+
+    void rejected(long producerId, TopicPartition partition, int sequence, long nowNanos) {
+        add(new Key(producerId, partition.topic().hashCode(), partition.partition()), sequence, nowNanos);
+    }
+
+    /// For a request with a topic id that the node does not know yet.
+    void rejected(long producerId, Uuid topicId, int partition, int sequence, long nowNanos) {
+        add(new Key(producerId, topicId.hashCode(), partition), sequence, nowNanos);
+    }
+
+    private synchronized void add(Key key, int sequence, long nowNanos) {
+        rejections.putLast(key, new Rejection(sequence, nowNanos));
+        while (rejections.size() > MOST
+                || isExpired(rejections.firstEntry().getValue().nanos(), nowNanos)) {
+            rejections.pollFirstEntry();
+        }
+        latestNanos = nowNanos;
+        size = rejections.size();
+    }
+
+    int size() {
+        return size;
+    }
+
+    /// Whether there is a rejection that has not expired. Every append calls this, so it takes no lock unless the
+    /// last one has just expired.
+    boolean any(long nowNanos) {
+        if (size > 0 && isExpired(latestNanos, nowNanos)) {
+            clearIfExpired(nowNanos);
+        }
+        return size > 0;
+    }
+
+    private synchronized void clearIfExpired(long nowNanos) {
+        if (isExpired(latestNanos, nowNanos)) {
+            rejections.clear();
+            size = 0;
+        }
+    }
+
+    /// Whether the batch follows a rejected one that the producer has not retried. Forgets that rejection: the caller
+    /// records this batch if it rejects it too, so a producer that gave up the earlier one needs one retry.
+    synchronized boolean overtakes(long producerId, TopicIdPartition partition, int sequence, long nowNanos) {
+        TopicPartition name = partition.topicPartition();
+        Rejection byName = rejections.remove(new Key(producerId, name.topic().hashCode(), name.partition()));
+        Rejection byId =
+                rejections.remove(new Key(producerId, partition.topicId().hashCode(), name.partition()));
+        size = rejections.size();
+        return follows(byName, sequence, nowNanos) || follows(byId, sequence, nowNanos);
+    }
+
+    /// Sequences wrap around to 0 after the greatest int.
+    private static boolean follows(@Nullable Rejection rejected, int sequence, long nowNanos) {
+        if (rejected == null || isExpired(rejected.nanos(), nowNanos)) {
+            return false;
+        }
+        int distance = (sequence - rejected.sequence()) & Integer.MAX_VALUE;
+        return distance > 0 && distance <= Integer.MAX_VALUE / 2;
+    }
+
+    private static boolean isExpired(long nanos, long nowNanos) {
+        return nowNanos - nanos >= KEPT_NANOS;
+    }
+}
