@@ -14,6 +14,7 @@ import java.util.Objects;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -97,6 +98,40 @@ class RenamedTopicTest {
             var latest = Map.of(new TopicPartition("new", 0), OffsetSpec.latest());
             assertThat(admin.listOffsets(latest).all().get()).hasSize(1);
             assertThat(producer.send(record("new", 1)).get().offset()).isEqualTo(1);
+        }
+    }
+
+    /// The Java producer recovers from a gap in its sequences with a new epoch. librdkafka fails for good.
+    @Test
+    void aProducerKeepsItsEpochIfItWroteToAnotherTopicOfTheNameMeanwhile(@TempDir Path data) throws Exception {
+        try (var cluster = TestCluster.combined(data, 1)
+                        .set(1, "auto.create.topics.enable", "false")
+                        .start();
+                var admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
+                var producer = producer(cluster, Map.of())) {
+            var topic = List.of(new NewTopic("t", 1, (short) 1));
+            admin.createTopics(topic).all().get();
+            producer.send(record("t", 1)).get();
+            Uuid topicId = Objects.requireNonNull(
+                            cluster.node(1).metadata().image().topics().topic("t"))
+                    .id();
+            admin.deleteTopics(List.of("t")).all().get();
+            admin.createTopics(topic).all().get();
+            assertThat(producer.send(record("t", 2)).get().offset()).isZero();
+            admin.deleteTopics(List.of("t")).all().get();
+            cluster.undelete(topicId, "t");
+            Await.until(
+                    "the undelete",
+                    () -> cluster.node(1).metadata().image().topics().topic(topicId) != null);
+
+            assertThat(producer.send(record("t", 3)).get().offset()).isEqualTo(1);
+            var partition = new TopicPartition("t", 0);
+            assertThat(admin.describeProducers(List.of(partition))
+                            .partitionResult(partition)
+                            .get()
+                            .activeProducers())
+                    .extracting(ProducerState::producerEpoch)
+                    .containsExactly(0);
         }
     }
 

@@ -29,6 +29,13 @@ public record FormerNames(HashPMap<String, PMap<Uuid, Long>> byName, HashPMap<Uu
         return byName.getOrDefault(name, HashTreePMap.empty());
     }
 
+    /// Whether another topic was deleted under this name after that one.
+    public boolean wasReusedAfter(Uuid id, String name) {
+        PMap<Uuid, Long> deletions = of(name);
+        return deletions.get(id) instanceof Long deletedMs
+                && deletions.minus(id).values().stream().anyMatch(otherMs -> otherMs >= deletedMs);
+    }
+
     private PMap<String, Long> of(Uuid id) {
         return byId.getOrDefault(id, HashTreePMap.empty());
     }

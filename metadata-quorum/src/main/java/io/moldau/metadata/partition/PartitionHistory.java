@@ -8,8 +8,8 @@ import io.moldau.metadata.record.PartitionHistoryRecord;
 /// @param firstEpoch the leader epoch at which it was added, if older metadata had been brought back before; else
 ///     0. A lost partition of this number may have existed, and all its epochs are lower
 /// @param addedMs when that was, by the controller's clock; else 0
-/// @param renamedEpoch the first leader epoch after the last undelete under another name, or after a recovery
-///     that may have lost one; 0 if there was none
+/// @param renamedEpoch the first leader epoch after the last undelete under another name or a reused one, or after
+///     a recovery that may have lost one; 0 if there was none
 /// @param deletedMs of the deletion before that undelete, or of that recovery
 public record PartitionHistory(int firstEpoch, long addedMs, int renamedEpoch, long deletedMs) {
 

@@ -4,6 +4,7 @@ import io.moldau.common.Uuid;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.image.TrashImage;
+import io.moldau.metadata.partition.PartitionHistory;
 import io.moldau.metadata.partition.PartitionRegistration;
 import java.util.ArrayDeque;
 import java.util.Map;
@@ -39,7 +40,18 @@ public final class RenamedTopics {
     public static boolean include(Uuid topicId, MetadataImage image) {
         return !image.trash().formerNames().isEmpty()
                 && image.topics().partition(topicId, 0) instanceof PartitionRegistration first
-                && first.history().renamedEpoch() > 0;
+                && first.history().renamedEpoch() > 0
+                && !hasKeptItsName(topicId, first.history(), image);
+    }
+
+    /// An undelete after another topic has had the name is stored like a rename, but leaves the id its name. What a
+    /// recovery stores is later than the deletion that it knows of.
+    private static boolean hasKeptItsName(Uuid topicId, PartitionHistory history, MetadataImage image) {
+        return image.topics().topic(topicId) instanceof TopicImage topic
+                && image.trash().formerNames().byId().get(topicId) instanceof Map<String, Long> former
+                && former.size() == 1
+                && former.get(topic.name()) instanceof Long deletedMs
+                && deletedMs >= history.deletedMs();
     }
 
     /// Adds the recent former names of the named topics, and those of the topics that have these names now.

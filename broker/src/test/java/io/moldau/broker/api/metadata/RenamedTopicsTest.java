@@ -36,6 +36,20 @@ class RenamedTopicsTest {
     }
 
     @Test
+    void aTopicThatGotItsReusedNameBackDoesNotCountUnlessARecoveryMayHaveLostARename() {
+        assertThat(renames.exist(deletedAs("a", "a", 1))).isFalse();
+        assertThat(renames.exist(deletedAs("a", "a", new PartitionHistory(0, 0, 1, HOUR_MS))))
+                .isTrue();
+    }
+
+    @Test
+    void aTopicThatWasRenamedAndRenamedBackCounts() {
+        deletedAs("a", "other", 1);
+
+        assertThat(renames.exist(deletedAs("a", "a", 2))).isTrue();
+    }
+
+    @Test
     void aFormerNameIsSentForAnHour() {
         var names = new LinkedHashSet<>(List.of("b"));
         MetadataImage image = deletedAs("b", "a", 1);
@@ -63,13 +77,17 @@ class RenamedTopicsTest {
     }
 
     private MetadataImage deletedAs(String topic, String formerName, int renamedEpoch) {
+        return deletedAs(topic, formerName, new PartitionHistory(0, 0, renamedEpoch, 0));
+    }
+
+    private MetadataImage deletedAs(String topic, String formerName, PartitionHistory history) {
         var name = FormerNameRecord.newBuilder()
                 .setTopicId(MetadataRecords.id(TestMetadata.id(topic)))
                 .setName(formerName);
         var partition = PartitionRecord.newBuilder()
                 .setTopicId(name.getTopicId())
                 .addReplicas(1)
-                .setHistory(new PartitionHistory(0, 0, renamedEpoch, 0).toRecord());
+                .setHistory(history.toRecord());
         var records =
                 List.of(MetadataRecord.newBuilder().setFormerName(name).build(), MetadataRecords.of(partition.build()));
         return metadata.add(records).publish().cache().image();

@@ -107,11 +107,14 @@ public final class TrashCalls {
                 response.setShrunkPartitions(response.getShrunkPartitions() + 1);
             }
         });
+        // Clients count sequences by name, so they have gone on counting in a topic that had it meanwhile.
+        boolean otherSequences =
+                !name.equals(trashed.name()) || image.trash().formerNames().wasReusedAfter(id, name);
         records.add(MetadataRecord.newBuilder()
                 .setUndeleteTopic(UndeleteTopicRecord.newBuilder()
                         .setTopicId(request.getTopicId())
                         .setName(name)
-                        .setRenamed(!name.equals(trashed.name())
+                        .setRenamed(otherSequences
                                 && image.features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_14)))
                 .build());
         return ControllerResult.of(records, response.build());

@@ -123,6 +123,23 @@ class TrashCallsTest {
     }
 
     @Test
+    void theFirstEpochIsStoredOnlyIfAnotherTopicHadTheNameMeanwhile() {
+        level(14);
+        delete("t", 10);
+        create("t", new Uuid(70, 71));
+        delete("t", 20);
+        undelete("t");
+        int firstEpoch = partition().leaderEpoch();
+        assertThat(partition().history().renamedEpoch()).isEqualTo(firstEpoch);
+
+        delete("t", 30);
+        undelete("t");
+
+        assertThat(partition().leaderEpoch()).isGreaterThan(firstEpoch);
+        assertThat(partition().history().renamedEpoch()).isEqualTo(firstEpoch);
+    }
+
+    @Test
     void internalTopicsAndThoseBelowLevel3GoAtOnce() {
         create("__consumer_offsets", new Uuid(70, 71));
         delete("__consumer_offsets", 0);
