@@ -34,6 +34,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -75,6 +76,7 @@ class StalledDiskTest {
     private volatile boolean otherDiskFails;
     private final AtomicLong scrubReads = new AtomicLong();
     private String placement = "count";
+    private List<String> directoryNames = List.of("sick", "healthy");
     private long scrubIntervalMs = TimeUnit.DAYS.toMillis(7);
 
     @TempDir
@@ -213,7 +215,8 @@ class StalledDiskTest {
     }
 
     @Test
-    void aFailureThatTheHungDiskCannotRecordHoldsUpOnlyNewReplicas() throws Exception {
+    void aFailureThatTheHungDiskCannotRecordHoldsUpOnlyNewPartitionsWithoutOtherReplicas() throws Exception {
+        directoryNames = List.of("sick", "healthy", "third");
         try (var cluster = start();
                 var admin = Admin.create(Map.of("bootstrap.servers", cluster.address(1, "PLAINTEXT")));
                 var toFailed = producer(cluster);
@@ -226,7 +229,7 @@ class StalledDiskTest {
                 var _ = send(toFailed, "led", 1);
                 Await.until(
                         "the failure",
-                        () -> cluster.node(2).logDirs().directories().getLast() instanceof LogDirState.Offline);
+                        () -> cluster.node(2).logDirs().directories().get(1) instanceof LogDirState.Offline);
                 for (String topic : List.of("new", "next")) {
                     admin.createTopics(List.of(new NewTopic(topic, Map.of(0, List.of(2)))))
                             .all()
@@ -238,12 +241,24 @@ class StalledDiskTest {
                 assertThat(cluster.node(2).logDirs().get(new TopicPartition("new", 0)))
                         .as("a log before the failure is recorded")
                         .isNull();
+
+                var replicated = new NewTopic("replicated", Map.of(0, List.of(2, 1)))
+                        .configs(Map.of("min.insync.replicas", "1"));
+                admin.createTopics(List.of(replicated)).all().get();
+                assertThat(send(producer, "replicated", 0)
+                                .get(1, TimeUnit.MINUTES)
+                                .offset())
+                        .isZero();
             } finally {
                 gate.countDown();
             }
 
             assertThat(send(producer, "new", 0).get(1, TimeUnit.MINUTES).offset())
                     .isZero();
+            Await.until(
+                    "no directory is reported as full",
+                    () -> cluster.node(1).metadata().image().cluster().brokers().stream()
+                            .allMatch(it -> it.fullLogDirs().isEmpty()));
         }
     }
 
@@ -663,10 +678,10 @@ class StalledDiskTest {
     }
 
     private TestCluster start() throws Exception {
-        List<Path> directories = List.of(data.resolve("sick"), data.resolve("healthy"));
+        List<Path> directories = directoryNames.stream().map(data::resolve).toList();
         var cluster = TestCluster.combined(data, 1)
                 .addBroker(2)
-                .set(2, "log.dirs", directories.getFirst() + "," + directories.getLast())
+                .set(2, "log.dirs", directories.stream().map(Path::toString).collect(Collectors.joining(",")))
                 .set(2, "log.retention.check.interval.ms", "500")
                 .set(2, "log.cleaner.backoff.ms", "100")
                 .set(2, "moldau.log.dir.placement", placement)

@@ -114,7 +114,10 @@ public final class StorageComponent implements Component {
                 node.time());
         this.failureReports = new FailureReports(
                 logDirs.runMarks()::recordFailures,
-                registrar::directoryFailed,
+                failed -> {
+                    registrar.directoryFailed(failed);
+                    reportUnwritable();
+                },
                 node.background(),
                 node.time(),
                 node.timer());
@@ -248,9 +251,11 @@ public final class StorageComponent implements Component {
     }
 
     /// A stalled directory is reported as full, for which controllers of every release move its leaders away.
-    private void reportUnwritable() {
+    /// While it keeps another directory's failure from being recorded, none can open a new replica.
+    private synchronized void reportUnwritable() {
+        boolean all = !stalled.isEmpty() && logDirs.runMarks().hasUnrecordedFailures();
         registrar.full(directoryIds.entrySet().stream()
-                .filter(directory -> full.contains(directory.getKey()) || stalled.contains(directory.getKey()))
+                .filter(directory -> all || full.contains(directory.getKey()) || stalled.contains(directory.getKey()))
                 .map(Map.Entry::getValue)
                 .toList());
     }
