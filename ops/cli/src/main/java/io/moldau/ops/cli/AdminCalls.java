@@ -20,6 +20,7 @@ import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.IllegalSaslStateException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
+import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
@@ -91,6 +92,19 @@ public record AdminCalls(
     /// Waits for an answer that only clusters with the feature give.
     <T> T feature(Feature feature, String what, KafkaFuture<T> answer) {
         return get(feature, what, answer);
+    }
+
+    /// Waits for a change of the voters. Kafka's protocol has only INVALID_REQUEST for one that would be unsafe.
+    void voterChange(String what, KafkaFuture<?> response) {
+        try {
+            get(what, response);
+        } catch (ToolException e) {
+            throw e.getCause() instanceof InvalidRequestException refusal
+                    ? new ToolException(
+                            "The cluster rejected " + what + ": " + refusal.getMessage(),
+                            "'moldau quorum status' and 'moldau doctor' show the state of the controllers.")
+                    : e;
+        }
     }
 
     private <T> T get(@Nullable Feature feature, String what, KafkaFuture<T> answer) {
@@ -179,7 +193,8 @@ public record AdminCalls(
                 new ToolException(
                         "The cluster rejected " + what + ": " + reason,
                         ErrorRemedy.of(Errors.forCode(org.apache.kafka.common.protocol.Errors.forException(cause)
-                                .code())));
+                                .code())),
+                        cause);
             // The client wraps what keeps it from finding the brokers for a listing.
             case KafkaException _ when cause.getCause() instanceof ApiException inner -> explained(what, inner);
             default -> new ToolException(what + " failed: " + cause, "Check the node's log.");

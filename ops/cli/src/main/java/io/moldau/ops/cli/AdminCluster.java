@@ -190,14 +190,14 @@ final class AdminCluster implements Cluster {
         var endpoints = addresses.stream()
                 .map(address -> new RaftVoterEndpoint(address.listener(), address.host(), address.port()))
                 .collect(Collectors.toSet());
-        calls.get(
+        calls.voterChange(
                 "the addition of voter " + nodeId,
                 admin.addRaftVoter(nodeId, theirs(directoryId), endpoints).all());
     }
 
     @Override
     public void removeVoter(int nodeId, Uuid directoryId) {
-        calls.get(
+        calls.voterChange(
                 "the removal of voter " + nodeId,
                 admin.removeRaftVoter(nodeId, theirs(directoryId)).all());
     }
