@@ -190,9 +190,7 @@ class VoterFilesTest {
 
             quorum.await("a pause", () -> others.stream().anyMatch(VoterFilesTest::isPaused) || hasFault(quorum));
             assertThat(quorum.faults.faults()).isEmpty();
-            for (Member member : others) {
-                Files.deleteIfExists(temporary(member));
-            }
+            // Ratis deletes the link when its write fails. A file of that name may be the voter's own by now.
             quorum.write("needs both");
             quorum.awaitEverywhere("needs both");
             assertThat(quorum.faults.faults()).isEmpty();
