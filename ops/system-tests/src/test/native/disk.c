@@ -134,6 +134,8 @@ static long faulty(const char *call, int fd, const char *path) {
     for (int i = 0; i < rule_count && version && !result; i++) {
         struct rule *rule = &rules[i];
         if (strcmp(rule->call, call) != 0 || !strstr(path, rule->part)) continue;
+        /* A voter's probe holds no data, and would use up faults that are meant for its log or its marks. */
+        if (rule->count && strstr(path, "/disk.probe")) continue;
         int number = rule->seen++;
         if (number < rule->skip || (rule->count && number >= rule->skip + rule->count)) continue;
         __atomic_add_fetch((int *) (faults + 4096) + i, 1, __ATOMIC_SEQ_CST);

@@ -82,6 +82,11 @@ public interface MetadataQuorum extends AutoCloseable {
                 state.leaderId(), state.epoch(), applied().position().index() + 1, List.of());
     }
 
+    /// `controller.quorum.election.timeout.ms`. Heartbeats go out four times in it.
+    default int electionTimeoutMs() {
+        return 1000;
+    }
+
     /// When this node began to lead in the present term, wall clock; -1 if it does not lead or does not know.
     default long leadingSinceMs() {
         return -1;
@@ -137,13 +142,13 @@ public interface MetadataQuorum extends AutoCloseable {
     ///
     /// Completes when the change is committed. Fails with [ApiException]: NOT_CONTROLLER, DUPLICATE_VOTER,
     /// UNSUPPORTED_VERSION if the voters are fixed by configuration, REQUEST_TIMED_OUT if the controller does not
-    /// answer or catch up, or another change is under way.
+    /// answer or catch up, or another change is under way, INVALID_REQUEST if no majority of the voters keeps up.
     default CompletableFuture<Void> addVoter(Voter voter, long timeoutMs) {
         return CompletableFuture.failedFuture(fixedVoters());
     }
 
     /// Removes a voter. Fails like [#addVoter], with VOTER_NOT_FOUND, and with INVALID_REQUEST if no
-    /// majority of the remaining voters responds. A leader that is to go hands leadership over
+    /// majority of the remaining voters keeps up. A leader that is to go hands leadership over
     /// and answers NOT_CONTROLLER: the next one is to be asked.
     default CompletableFuture<Void> removeVoter(int nodeId, Uuid directoryId, long timeoutMs) {
         return CompletableFuture.failedFuture(fixedVoters());

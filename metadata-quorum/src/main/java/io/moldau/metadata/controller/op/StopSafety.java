@@ -25,7 +25,7 @@ public final class StopSafety {
     /// The metadata quorum as its leader sees it.
     ///
     /// @param voters node ids
-    /// @param alive those that have responded recently
+    /// @param alive those that keep up with the log
     public record Quorum(Set<Integer> voters, Set<Integer> alive) {
 
         public Quorum {

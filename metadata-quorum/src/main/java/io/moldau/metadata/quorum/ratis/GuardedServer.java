@@ -11,6 +11,7 @@ import io.moldau.metadata.quorum.transport.RaftMessage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
@@ -42,17 +43,22 @@ final class GuardedServer {
     private final Admission admission;
     private final RaftNames names;
     private final VoteSealing votes;
+    private final VoterDiskProbe disk;
+    private final BooleanSupplier changingVoters;
     private final LogWrites writes = new LogWrites();
     private final CatchUp catchUp = new CatchUp();
     private volatile MetadataPosition committedAtShutdown = MetadataPosition.NONE;
 
+    /// @param changingVoters whether this leader is adding or removing a voter
     GuardedServer(
             RaftServer.Division division,
             OwnLog log,
             LogGuard guard,
             Admission admission,
             RaftNames names,
-            VoteSealing votes) {
+            VoteSealing votes,
+            VoterDiskProbe disk,
+            BooleanSupplier changingVoters) {
         this.division = division;
         this.server = division.getRaftServer();
         this.joining = new JoiningVoter(division);
@@ -61,6 +67,8 @@ final class GuardedServer {
         this.admission = admission;
         this.names = names;
         this.votes = votes;
+        this.disk = disk;
+        this.changingVoters = changingVoters;
     }
 
     OwnLog log() {
@@ -108,8 +116,10 @@ final class GuardedServer {
         BatchIdentity previous = request.hasPreviousLog()
                 ? log.batches().identityAt(request.getPreviousLog().getIndex())
                 : BatchIdentity.UNKNOWN;
+        var stamp = RaftStamp.withIdentity(log.incarnation(), previous);
+        boolean requestsProbe = request.getEntriesCount() == 0 && changingVoters.getAsBoolean();
         return request.toBuilder()
-                .setUnknownFields(RaftStamp.withIdentity(log.incarnation(), previous))
+                .setUnknownFields(requestsProbe ? RaftStamp.withProbeRequest(stamp) : stamp)
                 .build();
     }
 
@@ -137,7 +147,7 @@ final class GuardedServer {
         return switch (kind) {
             case APPEND, HEARTBEAT ->
                 append(RaftBytes.parse(AppendEntriesRequestProto.parser(), request))
-                        .thenApply(RaftBytes::answer);
+                        .thenApply(reply -> RaftBytes.answer(withProbeAge(reply)));
             case SNAPSHOT ->
                 snapshot(RaftBytes.parse(InstallSnapshotRequestProto.parser(), request))
                         .thenApply(RaftBytes::answer);
@@ -155,6 +165,9 @@ final class GuardedServer {
     private CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
         checkAddressee(request.getServerRequest(), RaftStamp.incarnation(request));
         checkLeader(request.getLeaderTerm(), RaftStamp.incarnation(request));
+        if (RaftStamp.requestsProbe(request)) {
+            disk.request();
+        }
         if (request.getEntriesCount() > 0) {
             return writes.write(request.getEntries(0).getIndex(), () -> checkedAppend(request));
         }
@@ -165,6 +178,12 @@ final class GuardedServer {
         // Ratis would commit entry 0 without having compared it with the leader's.
         guard.check(request);
         return server.appendEntriesAsync(request.toBuilder().setLeaderCommit(-1).build());
+    }
+
+    private AppendEntriesReplyProto withProbeAge(AppendEntriesReplyProto reply) {
+        return reply.toBuilder()
+                .setUnknownFields(RaftStamp.ofProbeAge(disk.ageMs()))
+                .build();
     }
 
     private CompletableFuture<AppendEntriesReplyProto> checkedAppend(AppendEntriesRequestProto request)

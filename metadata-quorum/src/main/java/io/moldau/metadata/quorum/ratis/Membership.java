@@ -5,6 +5,7 @@ import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.message.ControllerStatus;
+import io.moldau.metadata.quorum.QuorumDescription;
 import io.moldau.metadata.quorum.Voter;
 import io.moldau.metadata.quorum.admission.Admission;
 import io.moldau.metadata.quorum.transport.RaftMessage;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -51,6 +53,7 @@ final class Membership {
     private final RaftMember member;
     private final boolean fixed;
     private final QuorumReads reads;
+    private final VoterDiskProbe disk;
     private final Admission admission;
     private final RaftTransport transport;
     private final Time time;
@@ -64,6 +67,7 @@ final class Membership {
             RaftMember member,
             boolean fixed,
             QuorumReads reads,
+            VoterDiskProbe disk,
             Admission admission,
             RaftTransport transport,
             Time time,
@@ -73,6 +77,7 @@ final class Membership {
         this.member = member;
         this.fixed = fixed;
         this.reads = reads;
+        this.disk = disk;
         this.admission = admission;
         this.transport = transport;
         this.executor = executor;
@@ -80,7 +85,7 @@ final class Membership {
     }
 
     CompletableFuture<Void> add(Voter voter, long timeoutMs) {
-        return change(timeoutMs, (leader, voters, _) -> {
+        return change(timeoutMs, (leader, voters, askedMs) -> {
             for (Voter existing : voters) {
                 if (existing.nodeId() == voter.nodeId()) {
                     throw new ApiException(
@@ -93,7 +98,9 @@ final class Membership {
                 throw new ApiException(
                         Errors.INVALID_REQUEST, "A voter needs a directory id and a controller listener.");
             }
-            return prepared(voter)
+            String refusal = "Adding voter " + voter.nodeId() + " would leave the quorum without a majority";
+            return awaitMajority(voters, refusal, askedMs, time.nanoseconds() + CATCH_UP_NANOS)
+                    .thenCompose(_ -> prepared(voter))
                     .thenComposeAsync(
                             ready -> configured(
                                     leader,
@@ -118,11 +125,10 @@ final class Membership {
             if (voters.size() == 1) {
                 throw new ApiException(Errors.INVALID_REQUEST, "The only voter cannot be removed.");
             }
-            if (leader.getServerRpc() instanceof TransportRpc rpc) {
-                rpc.sendHeartbeats();
-            }
-            long deadlineNanos = time.nanoseconds() + CATCH_UP_NANOS;
-            return awaitMajorityWithout(leaving, voters, askedMs, deadlineNanos)
+            List<Voter> remaining =
+                    voters.stream().filter(voter -> !voter.equals(leaving)).toList();
+            String refusal = "Without voter " + nodeId + " the quorum would lose its majority";
+            return awaitMajority(remaining, refusal, askedMs, time.nanoseconds() + CATCH_UP_NANOS)
                     .thenCompose(_ -> removed(leader, leaving, voters));
         });
     }
@@ -158,36 +164,44 @@ final class Membership {
                 .toList();
     }
 
-    /// Ratis would append the change, which the remaining voters could neither commit nor take back. A response alone
-    /// is no evidence: the voter's disk may hang, or it may refuse entries.
+    /// Ratis would append the change, which these voters could neither commit nor take back. Each also has to store
+    /// the new list of voters, and one with a full disk pauses at that.
     ///
-    /// @param askedMs earlier heartbeats prove nothing, since a voter may have just stopped
-    private CompletableFuture<Void> awaitMajorityWithout(
-            Voter leaving, Collection<Voter> voters, long askedMs, long deadlineNanos) {
-        List<String> caughtUp = reads.caughtUpSince(askedMs);
-        List<Integer> behind = voters.stream()
-                .filter(voter -> !voter.equals(leaving) && !voter.key().equals(member.selfId.toString()))
-                .filter(voter -> !caughtUp.contains(voter.key()))
+    /// @param askedMs earlier heartbeats and probes prove nothing, since a voter or its disk may have just failed
+    private CompletableFuture<Void> awaitMajority(
+            Collection<Voter> needed, String refusal, long askedMs, long deadlineNanos) {
+        QuorumDescription description = reads.describe(0);
+        if (description == null || !reads.state().leading()) {
+            throw new ApiException(Errors.NOT_CONTROLLER);
+        }
+        Set<Integer> caughtUp = description.caughtUpSince(askedMs);
+        List<Integer> behind = needed.stream()
                 .map(Voter::nodeId)
+                .filter(id -> !caughtUp.contains(id))
                 .sorted()
                 .toList();
-        int remaining = voters.size() - 1;
-        if (remaining - behind.size() > remaining / 2) {
+        if (needed.size() - behind.size() > needed.size() / 2) {
             return CompletableFuture.completedFuture(null);
-        }
-        if (!reads.state().leading()) {
-            throw new ApiException(Errors.NOT_CONTROLLER);
         }
         if (time.nanoseconds() - deadlineNanos >= 0) {
             throw new ApiException(
                     Errors.INVALID_REQUEST,
-                    "Without voter " + leaving.nodeId() + " the quorum would lose its majority, because the voters "
-                            + behind + " do not respond or do not store the log. Start, repair or remove those first.");
+                    refusal + ", because the voters " + behind + " do not respond, do not store the log, or have a"
+                            + " full or hanging metadata disk. Start, repair or remove those first.");
         }
+        requestEvidence();
         return CompletableFuture.completedFuture(null)
                 .thenComposeAsync(
-                        _ -> awaitMajorityWithout(leaving, voters, askedMs, deadlineNanos),
+                        _ -> awaitMajority(needed, refusal, askedMs, deadlineNanos),
                         CompletableFuture.delayedExecutor(CATCH_UP_POLL_MS, TimeUnit.MILLISECONDS, executor));
+    }
+
+    /// A heartbeat starts a follower's probe, and a later one gets its result.
+    private void requestEvidence() {
+        disk.request();
+        if (member.server instanceof RaftServer leader && leader.getServerRpc() instanceof TransportRpc rpc) {
+            rpc.sendHeartbeats();
+        }
     }
 
     /// Ratis stops sending to a removed voter before the entry that removes it.

@@ -23,6 +23,7 @@ record QuorumParts(
         Admission admission,
         AppliedMetadata applied,
         ScheduledExecutorService maintenance,
+        VoterDiskProbe disk,
         Time time,
         Hazards hazards,
         QuorumMetrics metrics,

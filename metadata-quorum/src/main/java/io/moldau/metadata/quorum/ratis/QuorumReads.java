@@ -38,6 +38,7 @@ final class QuorumReads {
     private final AppliedMetadata applied;
     private final LogEntries logEntries;
     private final PeerAddresses addresses;
+    private final VoterDiskProbe disk;
     private final Time time;
 
     /// What other controllers said, while this one is no voter.
@@ -54,12 +55,14 @@ final class QuorumReads {
             AppliedMetadata applied,
             LogEntries logEntries,
             PeerAddresses addresses,
+            VoterDiskProbe disk,
             Time time) {
         this.member = member;
         this.config = config;
         this.applied = applied;
         this.logEntries = logEntries;
         this.addresses = addresses;
+        this.disk = disk;
         this.time = time;
     }
 
@@ -197,8 +200,10 @@ final class QuorumReads {
     }
 
     /// Null while no log is open.
+    ///
+    /// @param probeValidMs a voter counts as caught up for at most so long after its last passed [VoterDiskProbe]
     @Nullable
-    QuorumDescription describe() {
+    QuorumDescription describe(long probeValidMs) {
         RaftServer.Division own = member.division;
         RaftServer current = member.server;
         RaftLog log = member.log();
@@ -213,35 +218,36 @@ final class QuorumReads {
         RaftConfiguration conf = own.getRaftConf();
         for (RaftPeer peer : conf.getPreviousPeers().isEmpty() ? conf.getCurrentPeers() : conf.getPreviousPeers()) {
             Voter voter = RatisQuorum.voter(peer);
-            TransportRpc.Progress known = progress.get(voter.key());
-            if (peer.getId().equals(member.selfId)) {
-                voters.add(new QuorumDescription.Replica(
-                        voter.nodeId(), voter.directoryId(), log.getNextIndex(), now, now));
-            } else if (known == null) {
-                voters.add(new QuorumDescription.Replica(voter.nodeId(), voter.directoryId(), -1, -1, -1));
-            } else {
-                voters.add(new QuorumDescription.Replica(
-                        voter.nodeId(),
-                        voter.directoryId(),
-                        known.matchIndex() + 1,
-                        known.lastAnswerMs(),
-                        known.lastCaughtUpMs()));
-            }
+            TransportRpc.Progress known = peer.getId().equals(member.selfId)
+                    ? ownProgress(log, now)
+                    : progress.getOrDefault(voter.key(), TransportRpc.Progress.UNKNOWN);
+            voters.add(replica(voter, known, probeValidMs));
         }
         QuorumState state = state();
         return new QuorumDescription(state.leaderId(), state.epoch(), log.getLastCommittedIndex() + 1, voters);
     }
 
-    /// The keys of the followers that have confirmed the whole log of this leader since that time.
-    List<String> caughtUpSince(long sinceMs) {
-        RaftServer current = member.server;
-        if (current == null || !(current.getServerRpc() instanceof TransportRpc rpc)) {
-            return List.of();
-        }
-        return rpc.progress().entrySet().stream()
-                .filter(follower -> follower.getValue().lastCaughtUpMs() >= sinceMs)
-                .map(Map.Entry::getKey)
-                .toList();
+    private TransportRpc.Progress ownProgress(RaftLog log, long nowMs) {
+        long probedMs = probesDisk() ? VoterDiskProbe.passedMs(disk.ageMs(), nowMs) : nowMs;
+        return new TransportRpc.Progress(log.getNextIndex() - 1, nowMs, nowMs, probedMs);
+    }
+
+    private static QuorumDescription.Replica replica(Voter voter, TransportRpc.Progress known, long probeValidMs) {
+        return new QuorumDescription.Replica(
+                voter.nodeId(),
+                voter.directoryId(),
+                known.lastAnswerMs() < 0 ? -1 : known.matchIndex() + 1,
+                known.lastAnswerMs(),
+                known.probedMs() < 0 ? -1 : Math.min(known.lastCaughtUpMs(), known.probedMs() + probeValidMs));
+    }
+
+    /// No decision depends on the disk of a sole voter until another one joins, so an idle single node writes nothing.
+    boolean probesDisk() {
+        RaftServer.Division own = member.division;
+        return own != null
+                && member.serving != null
+                && (member.changingVoters.get()
+                        || own.getRaftConf().getCurrentPeers().size() != 1);
     }
 
     long leadingSinceMs() {

@@ -8,8 +8,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnknownFieldSet;
 import org.jspecify.annotations.Nullable;
 
-/// What a voter adds to Ratis' requests to say which history it has. The fields are unknown to Ratis' schema, so a
-/// release that does not look for them ignores them.
+/// What a voter adds to Ratis' messages to say which history it has, and whether its disk works. The fields are
+/// unknown to Ratis' schema, so a release that does not look for them ignores them.
 final class RaftStamp {
 
     private static final int INCARNATION = 1000;
@@ -17,6 +17,8 @@ final class RaftStamp {
     private static final int HISTORY = 1002;
     private static final int ACTIVATIONS = 1003;
     private static final int PROVENANCE = 1004;
+    private static final int PROBE_REQUEST = 1005;
+    private static final int PROBE_AGE = 1006;
 
     private RaftStamp() {}
 
@@ -53,6 +55,30 @@ final class RaftStamp {
                                 .addFixed64(provenance.timestampMs())
                                 .build())
                 .build();
+    }
+
+    /// For a heartbeat that makes the follower start a [VoterDiskProbe].
+    static UnknownFieldSet withProbeRequest(UnknownFieldSet stamp) {
+        return stamp.toBuilder().addField(PROBE_REQUEST, number(1)).build();
+    }
+
+    static boolean requestsProbe(Message request) {
+        return request.getUnknownFields().hasField(PROBE_REQUEST);
+    }
+
+    /// For the response to an append or a heartbeat.
+    static UnknownFieldSet ofProbeAge(long ageMs) {
+        return UnknownFieldSet.newBuilder().addField(PROBE_AGE, number(ageMs)).build();
+    }
+
+    /// Zero for a release without a [VoterDiskProbe], which is judged by its log alone.
+    static long probeAgeMs(Message response) {
+        List<Long> values = response.getUnknownFields().getField(PROBE_AGE).getVarintList();
+        return values.isEmpty() ? 0 : values.getFirst();
+    }
+
+    private static UnknownFieldSet.Field number(long value) {
+        return UnknownFieldSet.Field.newBuilder().addVarint(value).build();
     }
 
     /// Of the sender's metadata; empty if it does not say.

@@ -221,12 +221,23 @@ final class RatisLifecycle {
         machine.division(own);
         var log = new OwnLog(own, applied, entries, commitMark.read());
         var guarded = new GuardedServer(
-                own, log, new LogGuard(log, parts.hazards(), directory.path()), admission, names, sealing);
+                own,
+                log,
+                new LogGuard(log, parts.hazards(), directory.path()),
+                admission,
+                names,
+                sealing,
+                parts.disk(),
+                member.changingVoters::get);
         ((TransportRpc) started.getServerRpc()).guardedBy(guarded);
         started.start();
         names.made();
         directory.markOpened();
         commitMarking.opened(own);
+        if (own.getRaftConf().getCurrentPeers().size() != 1) {
+            // So that a healthy voter counts from its first response on.
+            parts.disk().runNow();
+        }
         whole = true;
         member.serving = guarded;
         if (!first.isEmpty()) {

@@ -80,6 +80,7 @@ public final class RatisQuorum implements MetadataQuorum {
     private final Membership membership;
     private final ScheduledExecutorService maintenance;
     private final ScheduledExecutorService watching;
+    private final ScheduledExecutorService probing;
     private final DiskWatch diskWatch;
     private final QuorumWatch quorumWatch;
     private final JoinWatch joinWatch;
@@ -151,11 +152,13 @@ public final class RatisQuorum implements MetadataQuorum {
         String name = "metadata-quorum-" + config.self().nodeId();
         this.maintenance = scheduler(name + "-maintenance");
         this.watching = scheduler(name + "-watch");
+        this.probing = scheduler(name + "-disk-probe");
+        var disk = new VoterDiskProbe(directory.path(), directory::usableBytes, time, probing);
         this.member = new RaftMember(
                 RaftGroupId.valueOf(directory.groupId()),
                 RaftPeerId.valueOf(config.self().key()));
         this.parts = new QuorumParts(
-                config, directory, member, admission, applied, maintenance, time, hazards, metrics, faults);
+                config, directory, member, admission, applied, maintenance, disk, time, hazards, metrics, faults);
         var addresses = new PeerAddresses(
                 Stream.concat(config.voters().stream(), Stream.of(config.self()))
                         .distinct()
@@ -166,7 +169,7 @@ public final class RatisQuorum implements MetadataQuorum {
         var voteMark = directory.voteMark();
         var sealing = new VoteSealing(transport, voteMark);
         this.appends = new BatchAppends(member, time, metrics);
-        this.reads = new QuorumReads(member, config, applied, entries, addresses, time);
+        this.reads = new QuorumReads(member, config, applied, entries, addresses, disk, time);
         this.handover = new LeaderHandover(member, time);
         this.diskWatch = new DiskWatch(hazards, directory.path());
         this.quorumWatch = new QuorumWatch(hazards, time.nanoseconds());
@@ -202,6 +205,7 @@ public final class RatisQuorum implements MetadataQuorum {
                 member,
                 config.fixed(),
                 reads,
+                disk,
                 admission,
                 transport,
                 time,
@@ -410,8 +414,13 @@ public final class RatisQuorum implements MetadataQuorum {
 
     @Override
     public QuorumDescription describe() {
-        QuorumDescription description = reads.describe();
+        QuorumDescription description = reads.describe(VoterDiskProbe.VALID_MS);
         return description == null ? MetadataQuorum.super.describe() : description;
+    }
+
+    @Override
+    public int electionTimeoutMs() {
+        return config.rpcTimeoutMaxMs();
     }
 
     @Override
@@ -510,6 +519,9 @@ public final class RatisQuorum implements MetadataQuorum {
         if (!hasLeader) {
             admission.leadershipInDoubt();
         }
+        if (reads.probesDisk()) {
+            parts.disk().request();
+        }
         handOverWhatHangs();
         electionWatch.observe(member.closing ? null : member.division);
         GuardedServer current = member.serving;
@@ -560,7 +572,20 @@ public final class RatisQuorum implements MetadataQuorum {
         watching.execute(leaderWatch::close);
         watching.shutdown();
         requests.close();
+        probing.shutdown();
         lifecycle.close(log);
+        awaitProbe();
+    }
+
+    /// The caller may move the directory next.
+    private void awaitProbe() {
+        try {
+            if (!probing.awaitTermination(TICK_MS, TimeUnit.MILLISECONDS)) {
+                LOG.debug("a probe of the metadata disk still runs while the quorum closes");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     RaftServer server() {

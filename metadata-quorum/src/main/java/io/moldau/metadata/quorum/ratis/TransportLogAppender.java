@@ -59,7 +59,7 @@ final class TransportLogAppender extends LogAppenderBase {
     private long commitTold = -1;
     private final Repeats repeats = new Repeats();
     private long lastCaughtUpMs = -1;
-    private volatile TransportRpc.Progress progress = new TransportRpc.Progress(-1, -1, -1);
+    private volatile TransportRpc.Progress progress = TransportRpc.Progress.UNKNOWN;
 
     TransportLogAppender(
             RaftServer.Division server, LeaderState leader, FollowerInfo follower, TransportRpc rpc, Time time) {
@@ -197,18 +197,19 @@ final class TransportLogAppender extends LogAppenderBase {
                 .whenComplete((reply, failure) -> answered(() -> {
                     appended(request, heartbeat, confirmed, sent, reply, failure);
                     if (reply != null) {
-                        heardOf(end, sentMs);
+                        heardOf(end, sentMs, RaftStamp.probeAgeMs(reply));
                     }
                 }));
     }
 
     /// @param end of the leader's log when the message went out that the follower has answered now
-    private void heardOf(long end, long sentMs) {
+    private void heardOf(long end, long sentMs, long probeAgeMs) {
         long match = getFollower().getMatchIndex();
         if (match + 1 >= end) {
             lastCaughtUpMs = sentMs;
         }
-        progress = new TransportRpc.Progress(match, time.milliseconds(), lastCaughtUpMs);
+        progress = new TransportRpc.Progress(
+                match, time.milliseconds(), lastCaughtUpMs, VoterDiskProbe.passedMs(probeAgeMs, sentMs));
     }
 
     private void answered(Runnable answer) {

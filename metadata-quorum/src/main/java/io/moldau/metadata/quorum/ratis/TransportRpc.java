@@ -183,7 +183,12 @@ final class TransportRpc implements RaftServerRpc {
     }
 
     /// How far a follower is.
-    record Progress(long matchIndex, long lastAnswerMs, long lastCaughtUpMs) {}
+    ///
+    /// @param probedMs when its last passed [VoterDiskProbe] began, at the earliest; -1 if none has passed
+    record Progress(long matchIndex, long lastAnswerMs, long lastCaughtUpMs, long probedMs) {
+
+        static final Progress UNKNOWN = new Progress(-1, -1, -1, -1);
+    }
 
     /// The followers this leader sends to, by key.
     Map<String, Progress> progress() {

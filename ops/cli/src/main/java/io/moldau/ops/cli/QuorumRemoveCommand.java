@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
                     + " can be added again.",
             "",
             "A stopped controller is removed in the same way, and unregistered. A leader transfers its leadership first."
-                    + " Refused if no majority of the remaining voters responds."
+                    + " Refused if no majority of the remaining voters is healthy."
         },
         footer = {
             "",

@@ -38,7 +38,6 @@ import org.jspecify.annotations.Nullable;
 final class Observation {
 
     private static final long ANSWER_MS = 2_000;
-    private static final int MANY_TIMES = 3;
 
     private final NodeView node;
 
@@ -111,8 +110,8 @@ final class Observation {
     /// Null if no leader responds.
     private SafeToStop.@Nullable Quorum quorumForStop() {
         DescribeQuorumResponseData.PartitionData described = describeQuorum();
-        long maxLagMs = (long) MANY_TIMES * node.config().get(ClusterKeys.CONTROLLER_QUORUM_ELECTION_TIMEOUT_MS);
-        return described == null ? null : SafeToStop.Quorum.of(described, maxLagMs);
+        int electionTimeoutMs = node.config().get(ClusterKeys.CONTROLLER_QUORUM_ELECTION_TIMEOUT_MS);
+        return described == null ? null : SafeToStop.Quorum.of(described, electionTimeoutMs);
     }
 
     private DescribeQuorumResponseData.@Nullable PartitionData describeQuorum() {

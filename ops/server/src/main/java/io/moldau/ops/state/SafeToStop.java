@@ -2,9 +2,10 @@ package io.moldau.ops.state;
 
 import io.moldau.metadata.controller.op.StopSafety;
 import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.quorum.QuorumDescription;
+import io.moldau.metadata.quorum.QuorumDescription.Replica;
 import io.moldau.wire.message.DescribeQuorumResponseData;
 import io.moldau.wire.message.DescribeQuorumResponseData.ReplicaState;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.ToIntFunction;
@@ -16,7 +17,7 @@ public final class SafeToStop {
     /// The metadata quorum as its leader sees it.
     ///
     /// @param voters node ids
-    /// @param alive those of them that have lately had the whole log
+    /// @param alive those of them that have lately had the whole log and a healthy disk
     public record Quorum(Set<Integer> voters, Set<Integer> alive) {
 
         public Quorum {
@@ -24,25 +25,27 @@ public final class SafeToStop {
             alive = Set.copyOf(alive);
         }
 
-        /// By the leader's clock. A voter whose disk hangs still responds, so the last response is no evidence.
-        public static Quorum of(DescribeQuorumResponseData.PartitionData described, long maxLagMs) {
-            Set<Integer> voters = new HashSet<>();
-            long leaderMs = -1;
-            for (ReplicaState voter : described.currentVoters()) {
-                voters.add(voter.replicaId());
-                if (voter.replicaId() == described.leaderId()) {
-                    leaderMs = voter.lastFetchTimestamp();
-                }
-            }
-            Set<Integer> alive = new HashSet<>();
-            for (ReplicaState voter : described.currentVoters()) {
-                long caughtUpMs = voter.lastCaughtUpTimestamp();
-                if (voter.replicaId() == described.leaderId()
-                        || (caughtUpMs >= 0 && leaderMs - caughtUpMs <= maxLagMs)) {
-                    alive.add(voter.replicaId());
-                }
-            }
-            return new Quorum(voters, alive);
+        /// By the same rule as the controller's permission to stop. The leader's own last fetch is its clock.
+        public static Quorum of(DescribeQuorumResponseData.PartitionData described, int electionTimeoutMs) {
+            List<Replica> voters =
+                    described.currentVoters().stream().map(Quorum::replica).toList();
+            long leaderMs = voters.stream()
+                    .filter(voter -> voter.nodeId() == described.leaderId())
+                    .mapToLong(Replica::lastFetchMs)
+                    .findFirst()
+                    .orElse(-1);
+            var description = new QuorumDescription(
+                    described.leaderId(), described.leaderEpoch(), described.highWatermark(), voters);
+            return new Quorum(description.voterIds(), description.keepingUp(leaderMs, electionTimeoutMs));
+        }
+
+        private static Replica replica(ReplicaState voter) {
+            return new Replica(
+                    voter.replicaId(),
+                    voter.replicaDirectoryId(),
+                    voter.logEndOffset(),
+                    voter.lastFetchTimestamp(),
+                    voter.lastCaughtUpTimestamp());
         }
     }
 

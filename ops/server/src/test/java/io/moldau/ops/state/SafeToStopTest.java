@@ -23,18 +23,21 @@ class SafeToStopTest {
     private static final Quorum THREE = new Quorum(Set.of(1, 2, 3), Set.of(1, 2, 3));
 
     @ParameterizedTest
-    @CsvSource({"7000, 1 2", "6999, 1", "-1, 1"})
-    void aVoterThatRespondsCountsOnlyIfItKeepsUp(long caughtUpMs, String alive) {
+    @CsvSource({"10000, 7000, 1 2", "10000, 6999, 1", "10000, -1, 1", "6999, 10000, 2"})
+    void aVoterThatRespondsCountsOnlyIfItKeepsUp(long leaderCaughtUpMs, long caughtUpMs, String alive) {
         var described = new DescribeQuorumResponseData.PartitionData()
                 .setLeaderId(1)
                 .setCurrentVoters(List.of(
-                        new ReplicaState().setReplicaId(1).setLastFetchTimestamp(10_000),
+                        new ReplicaState()
+                                .setReplicaId(1)
+                                .setLastFetchTimestamp(10_000)
+                                .setLastCaughtUpTimestamp(leaderCaughtUpMs),
                         new ReplicaState()
                                 .setReplicaId(2)
                                 .setLastFetchTimestamp(10_000)
                                 .setLastCaughtUpTimestamp(caughtUpMs)));
 
-        assertThat(Quorum.of(described, 3000).alive()).containsExactlyInAnyOrderElementsOf(ids(alive));
+        assertThat(Quorum.of(described, 1000).alive()).containsExactlyInAnyOrderElementsOf(ids(alive));
     }
 
     /// Beside a partition with a single replica, which is never safe.

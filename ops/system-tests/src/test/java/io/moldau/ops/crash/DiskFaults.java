@@ -57,7 +57,7 @@ public final class DiskFaults {
     static final Outcome ENOSPC = new Outcome.Failure("ENOSPC", 28);
 
     /// @param skip how many such calls pass first
-    /// @param count how many are hit; 0: all from then on
+    /// @param count how many are hit; 0: all from then on, and only then a voter's `disk.probe` too
     /// @param path a part of the file's path
     public record Rule(Call call, Outcome outcome, int skip, int count, String path) {
         private String line() {
