@@ -21,7 +21,7 @@ final class RejectedSequences {
     static final int MOST = 10_000;
 
     /// @param topicHash of the name or id, since a client may send 32 kB as a name
-    private record Key(long producerId, int topicHash, int partition) {}
+    private record Key(long producerId, long topicHash, int partition) {}
 
     private record Rejection(int sequence, long nanos) {}
 
@@ -30,12 +30,12 @@ final class RejectedSequences {
     private volatile int size;
 
     void rejected(long producerId, TopicPartition partition, int sequence, long nowNanos) {
-        add(new Key(producerId, partition.topic().hashCode(), partition.partition()), sequence, nowNanos);
+        add(new Key(producerId, hash(partition.topic()), partition.partition()), sequence, nowNanos);
     }
 
     /// For a request with a topic id that the node does not know yet.
     void rejected(long producerId, Uuid topicId, int partition, int sequence, long nowNanos) {
-        add(new Key(producerId, topicId.hashCode(), partition), sequence, nowNanos);
+        add(new Key(producerId, hash(topicId), partition), sequence, nowNanos);
     }
 
     private synchronized void add(Key key, int sequence, long nowNanos) {
@@ -72,9 +72,9 @@ final class RejectedSequences {
     /// records this batch if it rejects it too, so a producer that gave up the earlier one needs one retry.
     synchronized boolean overtakes(long producerId, TopicIdPartition partition, int sequence, long nowNanos) {
         TopicPartition name = partition.topicPartition();
-        Rejection byName = rejections.remove(new Key(producerId, name.topic().hashCode(), name.partition()));
+        Rejection byName = rejections.remove(new Key(producerId, hash(name.topic()), name.partition()));
         Rejection byId =
-                rejections.remove(new Key(producerId, partition.topicId().hashCode(), name.partition()));
+                rejections.remove(new Key(producerId, hash(partition.topicId()), name.partition()));
         size = rejections.size();
         return follows(byName, sequence, nowNanos) || follows(byId, sequence, nowNanos);
     }
@@ -86,6 +86,19 @@ final class RejectedSequences {
         }
         int distance = (sequence - rejected.sequence()) & Integer.MAX_VALUE;
         return distance > 0 && distance <= Integer.MAX_VALUE / 2;
+    }
+
+    /// FNV-1a. [String#hashCode] is equal for names as ordinary as `Aa` and `BB`.
+    private static long hash(String name) {
+        long hash = 0xcbf29ce484222325L;
+        for (int i = 0; i < name.length(); i++) {
+            hash = (hash ^ name.charAt(i)) * 0x100000001b3L;
+        }
+        return hash;
+    }
+
+    private static long hash(Uuid id) {
+        return id.mostSignificantBits() ^ id.leastSignificantBits();
     }
 
     private static boolean isExpired(long nanos, long nowNanos) {

@@ -36,6 +36,16 @@ class RejectedSequencesTest {
     }
 
     @Test
+    void topicsWithTheSameHashCodeAreKeptApart() {
+        var first = new TopicIdPartition(new Uuid(5, 1), new TopicPartition("Aa", 0));
+        var second = new TopicIdPartition(new Uuid(5, 2), new TopicPartition("BB", 0));
+        sequences.rejected(7, first.topicPartition(), 0, 0);
+
+        assertThat(sequences.overtakes(7, second, 1, 0)).isFalse();
+        assertThat(sequences.overtakes(7, first, 1, 0)).isTrue();
+    }
+
+    @Test
     void rejectionsExpire() {
         sequences.rejected(7, NAME, 0, 0);
         sequences.rejected(8, NAME, 0, 1);
