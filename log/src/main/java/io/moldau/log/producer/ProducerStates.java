@@ -187,17 +187,34 @@ public final class ProducerStates {
         if (entry == null || rename.follows(entry)) {
             return null;
         }
+        if (rename.mayFollow(entry)) {
+            return checkAfterRemovedBatches(entry, batch);
+        }
         if (batch.producerEpoch() != entry.producerEpoch) {
             // A producer starts each epoch at 0. Nothing is known of one whose only trace is a marker.
             return first == 0 || entry.producerEpoch == RecordBatch.NO_PRODUCER_EPOCH
                     ? null
                     : outOfOrder(batch, "a new epoch begins with sequence 0");
         }
-        // In doubt, a restart or a retry is stored: rejecting either ends librdkafka.
         return isInOrder(entry, first)
-                        || (rename.mayFollow(entry) && (first == 0 || entry.find(first, batch.lastSequence()) >= 0))
                 ? null
                 : outOfOrder(batch, "the last sequence in the log is " + entry.lastSequence());
+    }
+
+    /// The producer's batches have left the log, which no longer shows under which name they were stored. In doubt, a
+    /// restart or a retry is stored: rejecting either ends librdkafka. So does an out-of-order error for a gap,
+    whereas
+    /// clients recover from this one with a new epoch.
+    private static SequenceCheck.@Nullable Refused checkAfterRemovedBatches(ProducerEntry entry, RecordBatch batch) {
+        int first = batch.baseSequence();
+        boolean continuesOrRepeats = batch.producerEpoch() == entry.producerEpoch
+                && (isInOrder(entry, first) || entry.find(first, batch.lastSequence()) >= 0);
+        return first == 0 || continuesOrRepeats
+                ? null
+                : new SequenceCheck.Refused(
+                        Errors.UNKNOWN_PRODUCER_ID,
+                        "Producer " + batch.producerId() + " sent sequence " + first + " after " + entry.lastSequence()
+                                + ", and its earlier batches have been deleted. It needs a new epoch");
     }
 
     private static boolean isInOrder(ProducerEntry entry, int first) {

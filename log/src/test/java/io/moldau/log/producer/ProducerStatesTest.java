@@ -139,7 +139,7 @@ class ProducerStatesTest {
         send(0, 0, 2);
         rename = new Rename(2, 2, deletedMs);
 
-        assertThat(error(send(0, 4, 1))).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+        assertThat(error(send(0, 4, 1))).isEqualTo(Errors.UNKNOWN_PRODUCER_ID);
     }
 
     @Test
