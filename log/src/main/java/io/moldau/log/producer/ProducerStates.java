@@ -201,10 +201,9 @@ public final class ProducerStates {
                 : outOfOrder(batch, "the last sequence in the log is " + entry.lastSequence());
     }
 
-    /// The producer's batches have left the log, which no longer shows under which name they were stored. In doubt, a
-    /// restart or a retry is stored: rejecting either ends librdkafka. So does an out-of-order error for a gap,
-    whereas
-    /// clients recover from this one with a new epoch.
+    /// The producer's batches have left the log, which no longer shows under which name they were stored. In doubt,
+    /// a restart or a retry is stored: rejecting either ends librdkafka. So does an out-of-order error for a gap,
+    /// whereas clients recover from this one with a new epoch.
     private static SequenceCheck.@Nullable Refused checkAfterRemovedBatches(ProducerEntry entry, RecordBatch batch) {
         int first = batch.baseSequence();
         boolean continuesOrRepeats = batch.producerEpoch() == entry.producerEpoch
