@@ -707,8 +707,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} keeps failing to upload a tiered partition"
-          description: "Its local segments accumulate. `moldau doctor` names a partition and the cause."
+          summary: "{{ $labels.instance }} cannot upload or serve the records of a tiered partition"
+          description: "Local segments may accumulate. `moldau doctor` names a partition and the cause."
           runbook_url: "ops/docs/operations.md#moldautierstalled"
       - alert: MoldauTierFailing
         expr: "increase(moldau_tier_task_errors_total[2m]) > 0 or increase(moldau_tier_read_errors_total[2m]) > 0"

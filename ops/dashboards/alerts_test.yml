@@ -1696,8 +1696,8 @@ tests:
               kind: "tier_stalled"
               instance: "a:9644"
             exp_annotations:
-              summary: "a:9644 keeps failing to upload a tiered partition"
-              description: "Its local segments accumulate. `moldau doctor` names a partition and the cause."
+              summary: "a:9644 cannot upload or serve the records of a tiered partition"
+              description: "Local segments may accumulate. `moldau doctor` names a partition and the cause."
               runbook_url: "ops/docs/operations.md#moldautierstalled"
   - interval: 30s
     name: MoldauTierFailing

@@ -19,11 +19,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.atomic.DoubleAdder;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -335,11 +338,7 @@ class RestoredTierTest {
             }
         }
         Await.until("the store is shared", WAIT, () -> cluster.hazards(1).count(Hazard.TIER_STORE_SHARED) == 1);
-        for (Path object : objects("")) {
-            if (object.getFileName().toString().startsWith("position-")) {
-                Files.deleteIfExists(object);
-            }
-        }
+        endSharedStore();
         awaitSweep(pieces.getFirst());
         assertThat(pieces).as("beyond the log's end").allMatch(Files::exists);
 
@@ -412,6 +411,131 @@ class RestoredTierTest {
         writeToTier(ORDERS);
 
         assertThat(keys()).isEqualTo(keysFrom(8));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({"accepted metadata with the store id, false", "recovered metadata without it, true"})
+    void aTierThatTheMetadataLacksIsReportedAndKeptUntilItIsMoved(String metadata, boolean recovered) throws Exception {
+        enableTieringAfterACopy(/* hasStoreId= */ !recovered);
+        stop();
+        Path folder = Objects.requireNonNull(objects(".log").getFirst().getParent());
+        var lost = new HashMap<Path, String>();
+        for (Path object : objectsIn(folder)) {
+            lost.put(object, stampOf(object));
+        }
+        restoreStopped();
+        if (recovered) {
+            recoverQuorum();
+        }
+        awaitStall("offsets 0 to 3 of orders-0 in a tier that the metadata lacks");
+        awaitStall("Consumers cannot read those below offset 4.");
+
+        // It leaves no trace, since the log starts there.
+        deleteRecordsBefore(4);
+        if (recovered) {
+            cluster.finishRecovery();
+        }
+        alter(tiered("orders").configs());
+        writeToTier(ORDERS);
+        assertThat(keys()).as("deleted records do not return").isEqualTo(keysFrom(4));
+
+        List<Path> expired =
+                piecesOfOrders().stream().filter(it -> !lost.containsKey(it)).toList();
+        endSharedStore();
+        alter(Map.of("retention.bytes", "1"));
+        awaitDeletion(expired);
+        // Two sweeps of the current leader epoch.
+        String[] name = expired.getFirst().getFileName().toString().split("-", -1);
+        for (int i = 0; i < 2; i++) {
+            awaitDeletion(
+                    List.of(Files.createFile(expired.getFirst().resolveSibling(name[0] + "-" + name[1] + "-0-0.log"))));
+        }
+        cluster.stop(1);
+        cluster.start();
+        awaitStall("offsets 0 to 3 of orders-0");
+        for (var object : lost.entrySet()) {
+            assertThat(stampOf(object.getKey())).as("neither expired nor swept").isEqualTo(object.getValue());
+        }
+
+        assertThat(moveWhatTheHazardNames()).containsExactlyInAnyOrderElementsOf(lost.keySet());
+        Await.until("no hazard", WAIT, () -> cluster.hazards(1).count(Hazard.TIER_STALLED) == 0);
+    }
+
+    @Test
+    void aTierThatTheMetadataLacksIsReportedAndNotServedAtReusedOffsets() throws Exception {
+        enableTieringAfterACopy(/* hasStoreId= */ true);
+        restoreWithAnEmptyBroker();
+        recoverQuorum();
+        awaitStall("offsets 0 to 3 of orders-0");
+
+        int first = written;
+        assertThat(send(ORDERS)).isZero();
+        alter(tiered("orders").configs());
+        Await.until("the first pointer", WAIT, () -> pointer().generation() > 0);
+        cluster.stop(1);
+        cluster.start();
+
+        awaitStall("offsets 0 to 3 of orders-0");
+        assertThat(recordAt(0).key()).isEqualTo("" + first);
+    }
+
+    private void enableTieringAfterACopy(boolean hasStoreId) throws Exception {
+        cluster = cluster(1).start();
+        try (Admin admin = admin()) {
+            admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1)))
+                    .all()
+                    .get();
+            if (hasStoreId) {
+                admin.createTopics(List.of(tiered("other"))).all().get();
+                Await.until(
+                        "a pointer",
+                        WAIT,
+                        () -> !cluster.node(1)
+                                .metadata()
+                                .image()
+                                .tiers()
+                                .topics()
+                                .isEmpty());
+            }
+        }
+        stop();
+        AcceptedMetadataTest.copy(data.resolve("node-9"), data.resolve("backup"));
+        cluster.start();
+        alter(tiered("orders").configs());
+        writeToTier(ORDERS);
+    }
+
+    private List<Path> objectsIn(Path folder) throws Exception {
+        return objects("").stream()
+                .filter(it -> it.startsWith(folder) && Files.isRegularFile(it))
+                .toList();
+    }
+
+    private static String stampOf(Path object) throws Exception {
+        return Files.size(object) + " " + Files.getLastModifiedTime(object);
+    }
+
+    private void endSharedStore() throws Exception {
+        for (Path object : objects("")) {
+            if (object.getFileName().toString().startsWith("position-")) {
+                Files.deleteIfExists(object);
+            }
+        }
+    }
+
+    /// @return where the objects were
+    private List<Path> moveWhatTheHazardNames() throws Exception {
+        Matcher remedy = Pattern.compile("those in '(.*)' of .* at most (\\d+) between the first two hyphens")
+                .matcher(cluster.hazards(1).all().toString());
+        assertThat(remedy.find()).isTrue();
+        List<Path> named = objectsIn(data.resolve("store").resolve(remedy.group(1))).stream()
+                .filter(it -> Integer.parseInt(it.getFileName().toString().split("-", -1)[1])
+                        <= Integer.parseInt(remedy.group(2)))
+                .toList();
+        for (Path object : named) {
+            Files.move(object, data.resolve(object.getFileName()));
+        }
+        return named;
     }
 
     private void writeFirst(String firstTopic, int deleteDelayMs) throws Exception {

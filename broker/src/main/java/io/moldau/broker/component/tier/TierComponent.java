@@ -37,6 +37,7 @@ public final class TierComponent implements Component {
     private final List<Path> directories;
     private final TierTask.@Nullable Shared shared;
     private final Map<Path, Worker> workers = new ConcurrentSkipListMap<>();
+    private volatile @Nullable Worker lostTiers;
 
     public TierComponent(
             NodeContext node,
@@ -96,6 +97,9 @@ public final class TierComponent implements Component {
                     node.hazards().clear(Hazard.TIER_STORE_UNUSABLE, "");
                 } else if (!delta.topicsDelta().isEmpty() || delta.tiersChanged()) {
                     workers.values().forEach(Worker::wake);
+                    if (lostTiers instanceof Worker worker) {
+                        worker.wake();
+                    }
                 }
             }
         });
@@ -111,6 +115,8 @@ public final class TierComponent implements Component {
             Worker worker = node.tasks().start(name, "tiered storage", new TierTask(node, shared, directory));
             workers.put(directory, node.closings().opened("tiered storage", worker));
         }
+        var task = new LostTierTask(node, shared.tiers(), shared.partitions());
+        lostTiers = node.closings().opened("tiered storage", node.tasks().start("lost-tiers", "tiered storage", task));
     }
 
     private void wake(Path directory) {

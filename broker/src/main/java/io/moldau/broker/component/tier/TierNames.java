@@ -100,6 +100,12 @@ public final class TierNames {
         return parts.matches() ? Integer.parseInt(parts.group(2)) : -1;
     }
 
+    /// -1 if the name is not one that [#fresh] makes.
+    static long generationOf(String name) {
+        Matcher parts = OBJECT.matcher(name);
+        return parts.matches() ? Long.parseLong(parts.group(3)) : -1;
+    }
+
     static boolean isManifestAfter(String name, long generation) {
         Matcher parts = OBJECT.matcher(name);
         return parts.matches() && name.endsWith(MANIFEST) && Long.parseLong(parts.group(3)) > generation;

@@ -83,6 +83,11 @@ public final class CommitTier {
                 : new TierPointer((long) leaderEpoch << GENERATION_BITS, 0, 0, -1, 0, "");
     }
 
+    /// The leader epoch of the partition's first pointer, if its epochs had skipped before that; otherwise 0.
+    public static int firstEpochOf(TierPointer tier) {
+        return (int) (tier.generation() >> GENERATION_BITS);
+    }
+
     private static TierPointer ledBySender(MetadataImage image, CommitTierRequest request, PartitionTierRecord of) {
         Uuid topicId = MetadataRecords.uuid(of.getTopicId());
         PartitionRegistration partition = image.topics().partition(topicId, of.getPartitionId());
