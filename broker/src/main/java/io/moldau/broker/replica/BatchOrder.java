@@ -34,6 +34,9 @@ final class BatchOrder {
     private final RefusedProducers ofPartition;
     private final RejectedSequences sequences;
 
+    private boolean followsAnotherLeader;
+    private long electedNanos;
+
     BatchOrder(Partition partition) {
         this.partition = partition;
         this.ofNode = partition.services.withoutReplica();
@@ -41,9 +44,22 @@ final class BatchOrder {
         this.sequences = partition.services.rejectedSequences();
     }
 
+    /// Producers may still have batches in flight to the previous leader, of which this one knows nothing.
+    void leadsAfterAnotherBroker() {
+        followsAnotherLeader = true;
+        electedNanos = now();
+    }
+
+    private boolean isNewLeader() {
+        if (followsAnotherLeader && now() - electedNanos >= RejectedSequences.KEPT_NANOS) {
+            followsAnotherLeader = false;
+        }
+        return followsAnotherLeader;
+    }
+
     /// The error for a batch that would be its producer's first in the log, but may belong behind a rejected one.
     Errors check(ByteBuffer batches) {
-        if (!ofPartition.any() && !ofNode.any() && (sequences.size() == 0 || !sequences.any(now()))) {
+        if (!ofPartition.any() && !ofNode.any() && !isNewLeader() && (sequences.size() == 0 || !sequences.any(now()))) {
             return Errors.NONE;
         }
         Sent batch = Sent.of(batches);
@@ -52,7 +68,7 @@ final class BatchOrder {
         }
         Errors error = checkFirst(batch);
         if (error != Errors.NONE) {
-            // Not in the other tables, whose time must run out for a producer that does not start at 0.
+            // Not in the other tables, which would hold up the producer in all partitions.
             rememberSequence(batch);
         }
         return error;
@@ -70,12 +86,17 @@ final class BatchOrder {
         } catch (ApiException e) {
             return e.error();
         }
-        boolean overtakes = sequences.overtakes(batch.producerId(), partition.id, batch.sequence(), now());
-        if (batch.sequence() <= 0) {
+        boolean mayOvertake = switch (sequences.placeOf(batch.producerId(), partition.id, batch.sequence(), now())) {
+            case BEHIND_REJECTED -> true;
+            case RETRY -> false;
+            // A producer retries only from its earliest batch, so one rejection shows whether this is that.
+            case UNKNOWN -> batch.sequence() > 0 && (recent != Errors.NONE || (isNewLeader() && sequences.hasSpace()));
+        };
+        if (!mayOvertake) {
             return Errors.NONE;
         }
         // Every client retries this error, which is not so for all causes of the earlier rejection.
-        return recent == Errors.NONE && overtakes ? Errors.NOT_LEADER_OR_FOLLOWER : recent;
+        return recent == Errors.NONE ? Errors.NOT_LEADER_OR_FOLLOWER : recent;
     }
 
     /// The retriable error that the producer got within the last seconds, or [Errors#NONE].

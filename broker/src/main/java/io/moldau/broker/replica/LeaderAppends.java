@@ -24,7 +24,7 @@ final class LeaderAppends {
 
     private final Partition partition;
     private final PartitionLog log;
-    private final BatchOrder order;
+    final BatchOrder order;
 
     LeaderAppends(Partition partition) {
         this.partition = partition;

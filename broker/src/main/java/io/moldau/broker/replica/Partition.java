@@ -331,6 +331,9 @@ public final class Partition {
             if (leadership.hasEnded()) {
                 leadership = new Leadership(registration.leaderEpoch());
             }
+            if (registration.leaderEpoch() > 0 && (!soleReplica || followsAnotherBroker())) {
+                leaderAppends.order.leadsAfterAnotherBroker();
+            }
             role = new Role.Leader(state, registration.leaderEpoch(), services.localId());
             raise(state.highWatermark());
         }
@@ -338,6 +341,10 @@ public final class Partition {
         changed(0);
         completeWaits();
         completeLowWaits();
+    }
+
+    private boolean followsAnotherBroker() {
+        return role instanceof Role.Follower follower && follower.leaderId() != PartitionRegistration.NO_LEADER;
     }
 
     /// Inside the mailbox: starts the next step that the log needs before it may lead, if there is one.

@@ -12,8 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// is gone, its sequence shows a gap: an error that librdkafka cannot recover from. So for a while that next one is
 /// refused alike, and the producer sends both again in order.
 ///
-/// Where the log has nothing of the producer yet, it cannot even see the gap. It would take the second request, and
-/// refuse the first one until the producer gives its records up.
+/// Where the log has nothing of the producer yet, it cannot see the gap: see [RejectedSequences].
 ///
 /// A partition keeps its last few producers and hands the others to the node's table, so that the sum over all
 /// partitions stays small. Thread-safe.

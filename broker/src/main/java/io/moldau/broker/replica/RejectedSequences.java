@@ -20,6 +20,17 @@ final class RejectedSequences {
 
     static final int MOST = 10_000;
 
+    /// Instead of a sequence, once the producer has retried.
+    private static final int RETRIED = -1;
+
+    /// Of a batch, relative to its producer's last rejection in the partition.
+    enum Place {
+        UNKNOWN,
+        BEHIND_REJECTED,
+        /// The producer has started again from its earliest batch.
+        RETRY
+    }
+
     /// @param topicHash of the name or id, since a client may send 32 kB as a name
     private record Key(long producerId, long topicHash, int partition) {}
 
@@ -68,24 +79,34 @@ final class RejectedSequences {
         }
     }
 
-    /// Whether the batch follows a rejected one that the producer has not retried. Forgets that rejection: the caller
-    /// records this batch if it rejects it too, so a producer that gave up the earlier one needs one retry.
-    synchronized boolean overtakes(long producerId, TopicIdPartition partition, int sequence, long nowNanos) {
-        TopicPartition name = partition.topicPartition();
-        Rejection byName = rejections.remove(new Key(producerId, hash(name.topic()), name.partition()));
-        Rejection byId =
-                rejections.remove(new Key(producerId, hash(partition.topicId()), name.partition()));
+    /// Whether many more rejections fit. Beyond that, they could evict each other before their producers retry.
+    boolean hasSpace() {
+        return size < MOST / 2;
+    }
+
+    /// The caller records the batch if it rejects it too, so a producer that gave up the earlier one needs one retry.
+    synchronized Place placeOf(long producerId, TopicIdPartition partition, int sequence, long nowNanos) {
+        var byName = new Key(producerId, hash(partition.topic()), partition.partition());
+        var byId = new Key(producerId, hash(partition.topicId()), partition.partition());
+        Place first = placeBehind(rejections.remove(byId), sequence, nowNanos);
+        Place second = placeBehind(rejections.remove(byName), sequence, nowNanos);
         size = rejections.size();
-        return follows(byName, sequence, nowNanos) || follows(byId, sequence, nowNanos);
+        Place place = first == Place.BEHIND_REJECTED || second == Place.UNKNOWN ? first : second;
+        if (place == Place.RETRY) {
+            // The producer stays unknown to the log while its transaction is verified.
+            add(byName, RETRIED, nowNanos);
+        }
+        return place;
     }
 
     /// Sequences wrap around to 0 after the greatest int.
-    private static boolean follows(@Nullable Rejection rejected, int sequence, long nowNanos) {
+    private static Place placeBehind(@Nullable Rejection rejected, int sequence, long nowNanos) {
         if (rejected == null || isExpired(rejected.nanos(), nowNanos)) {
-            return false;
+            return Place.UNKNOWN;
         }
         int distance = (sequence - rejected.sequence()) & Integer.MAX_VALUE;
-        return distance > 0 && distance <= Integer.MAX_VALUE / 2;
+        boolean follows = rejected.sequence() != RETRIED && distance > 0 && distance <= Integer.MAX_VALUE / 2;
+        return follows && sequence > 0 ? Place.BEHIND_REJECTED : Place.RETRY;
     }
 
     /// FNV-1a. [String#hashCode] is equal for names as ordinary as `Aa` and `BB`.

@@ -4,6 +4,7 @@ import static io.moldau.broker.replica.RejectedSequences.KEPT_NANOS;
 import static io.moldau.broker.replica.RejectedSequences.MOST;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.replica.RejectedSequences.Place;
 import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
@@ -19,20 +20,35 @@ class RejectedSequencesTest {
     private final RejectedSequences sequences = new RejectedSequences();
 
     @ParameterizedTest
-    @CsvSource({"5, 6, true", "5, 5, false", "5, 4, false", "2147483640, 3, true", "3, 2147483640, false"})
-    void onlyALaterSequenceOvertakes(int rejected, int next, boolean overtakes) {
+    @CsvSource({
+        "5, 6, BEHIND_REJECTED",
+        "5, 5, RETRY",
+        "5, 4, RETRY",
+        "2147483640, 3, BEHIND_REJECTED",
+        "3, 2147483640, RETRY"
+    })
+    void onlyALaterSequenceOvertakes(int rejected, int next, Place place) {
         sequences.rejected(7, NAME, rejected, 0);
 
-        assertThat(sequences.overtakes(7, PARTITION, next, 0)).isEqualTo(overtakes);
-        assertThat(sequences.size()).isZero();
+        assertThat(sequences.placeOf(7, PARTITION, next, 0)).isEqualTo(place);
+    }
+
+    @Test
+    void batchesBehindARetryPassUntilTheNextRejection() {
+        sequences.rejected(7, NAME, 5, 0);
+
+        assertThat(sequences.placeOf(7, PARTITION, 5, 0)).isEqualTo(Place.RETRY);
+        assertThat(sequences.placeOf(7, PARTITION, 6, 0)).isEqualTo(Place.RETRY);
+        sequences.rejected(7, PARTITION.topicId(), NAME.partition(), 6, 0);
+        assertThat(sequences.placeOf(7, PARTITION, 7, 0)).isEqualTo(Place.BEHIND_REJECTED);
     }
 
     @Test
     void aRejectionOfAnUnknownTopicIdCountsOnceTheTopicExists() {
         sequences.rejected(7, PARTITION.topicId(), NAME.partition(), 0, 0);
 
-        assertThat(sequences.overtakes(8, PARTITION, 1, 0)).isFalse();
-        assertThat(sequences.overtakes(7, PARTITION, 1, 0)).isTrue();
+        assertThat(sequences.placeOf(8, PARTITION, 1, 0)).isEqualTo(Place.UNKNOWN);
+        assertThat(sequences.placeOf(7, PARTITION, 1, 0)).isEqualTo(Place.BEHIND_REJECTED);
     }
 
     @Test
@@ -41,8 +57,8 @@ class RejectedSequencesTest {
         var second = new TopicIdPartition(new Uuid(5, 2), new TopicPartition("BB", 0));
         sequences.rejected(7, first.topicPartition(), 0, 0);
 
-        assertThat(sequences.overtakes(7, second, 1, 0)).isFalse();
-        assertThat(sequences.overtakes(7, first, 1, 0)).isTrue();
+        assertThat(sequences.placeOf(7, second, 1, 0)).isEqualTo(Place.UNKNOWN);
+        assertThat(sequences.placeOf(7, first, 1, 0)).isEqualTo(Place.BEHIND_REJECTED);
     }
 
     @Test
@@ -50,7 +66,7 @@ class RejectedSequencesTest {
         sequences.rejected(7, NAME, 0, 0);
         sequences.rejected(8, NAME, 0, 1);
 
-        assertThat(sequences.overtakes(7, PARTITION, 1, KEPT_NANOS)).isFalse();
+        assertThat(sequences.placeOf(7, PARTITION, 1, KEPT_NANOS)).isEqualTo(Place.UNKNOWN);
         assertThat(sequences.any(KEPT_NANOS)).isTrue();
         assertThat(sequences.any(KEPT_NANOS + 1)).isFalse();
         assertThat(sequences.size()).isZero();
@@ -63,7 +79,8 @@ class RejectedSequencesTest {
         }
 
         assertThat(sequences.size()).isEqualTo(MOST);
-        assertThat(sequences.overtakes(0, PARTITION, 1, 0)).isFalse();
-        assertThat(sequences.overtakes(1, PARTITION, 1, 0)).isTrue();
+        assertThat(sequences.hasSpace()).isFalse();
+        assertThat(sequences.placeOf(0, PARTITION, 1, 0)).isEqualTo(Place.UNKNOWN);
+        assertThat(sequences.placeOf(1, PARTITION, 1, 0)).isEqualTo(Place.BEHIND_REJECTED);
     }
 }

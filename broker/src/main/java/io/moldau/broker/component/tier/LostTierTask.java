@@ -24,8 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Reports the [LostTier]s of the partitions that this broker leads, tiered or not: older metadata may lack that
-/// setting
-/// too. It is a task of its own so that uploads do not wait for its listings. Owned by its worker.
+/// setting too. It is a task of its own so that uploads do not wait for its listings. Owned by its worker.
 final class LostTierTask implements Task {
     private static final Logger LOG = LoggerFactory.getLogger(LostTierTask.class);
     private static final String SUBJECT = "older metadata";

@@ -66,9 +66,9 @@ class BatchOrderTest {
     @ValueSource(ints = {0, 100})
     void lateBatchesWaitForOneThatLackedReplicas(int first) {
         createTopic();
-        node.change("t", 0, DataApisTest.registered(List.of(1, 2), List.of(1), 1, 1));
+        node.change("t", 0, DataApisTest.registered(List.of(1, 2), List.of(1), 1, 0, 1));
         assertThat(produce(first)).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
-        node.change("t", 0, DataApisTest.registered(List.of(1), List.of(1), 1, 2));
+        node.change("t", 0, DataApisTest.registered(List.of(1), List.of(1), 1, 0, 2));
 
         assertLateBatchesWaitFor(first);
     }
@@ -91,7 +91,7 @@ class BatchOrderTest {
         assertLateBatchesWaitFor(0);
     }
 
-    /// A rejection in one partition holds up a producer for 5 s wherever it is not known.
+    /// For 5 s, a rejection in one partition costs a producer a retry wherever it is not known.
     @Test
     void batchesInFlightStayInOrderWhenTheWaitOfTheirProducerEnds() {
         createTopic();
@@ -99,6 +99,39 @@ class BatchOrderTest {
         assertThat(produce(100)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
 
         assertLateBatchesWaitFor(100);
+    }
+
+    @Test
+    void aPartitionThatKeepsRejectingAProducerDoesNotBlockItInAnother() {
+        createTopic();
+        assertThat(produce(5, batch(0, 1))).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        assertThat(produce(100)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+        assertThat(produce(5, batch(0, 1))).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+
+        assertThat(produce(100)).isEqualTo(Errors.NONE);
+    }
+
+    @ParameterizedTest(name = "the replica has moved here: {0}")
+    @ValueSource(booleans = {false, true})
+    void batchesWaitForOneThatWentToThePreviousLeader(boolean moved) {
+        failOver(moved ? List.of(1) : List.of(1, 2));
+
+        assertLateBatchesWaitFor(0);
+    }
+
+    @Test
+    void anUnknownProducerNeedsARetryOnlyAtANewLeader() {
+        failOver(List.of(1, 2));
+        time.advance(Duration.ofMinutes(10));
+
+        assertThat(produce(100)).isEqualTo(Errors.NONE);
+    }
+
+    private void failOver(List<Integer> replicas) {
+        createTopic();
+        node.change("t", 0, DataApisTest.registered(List.of(1, 2), List.of(1, 2), 2, 1));
+        var settings = new TopicSettings(LogConfig.DEFAULTS, 1);
+        node.change("t", 0, DataApisTest.registered(replicas, List.of(1), 1, 2), settings);
     }
 
     @Test

@@ -338,7 +338,7 @@ class DataApisTest {
         return registered(replicas, isr, leader, epoch, epoch);
     }
 
-    private static PartitionRegistration registered(
+    static PartitionRegistration registered(
             List<Integer> replicas, List<Integer> isr, int leader, int epoch, int partitionEpoch) {
         return new PartitionRegistration(
                 replicas,
