@@ -58,15 +58,18 @@ final class BatchOrder {
     }
 
     /// The error for a batch that would be its producer's first in the log, but may belong behind a rejected one.
-    Errors check(ByteBuffer batches) {
-        if (!ofPartition.any() && !ofNode.any() && !isNewLeader() && (sequences.size() == 0 || !sequences.any(now()))) {
+    ///
+    /// @param sendsAhead see [AppendTerms#sendsAhead]
+    Errors check(ByteBuffer batches, boolean sendsAhead) {
+        boolean mayBeAhead = sendsAhead && isNewLeader();
+        if (!ofPartition.any() && !ofNode.any() && !mayBeAhead && (sequences.size() == 0 || !sequences.any(now()))) {
             return Errors.NONE;
         }
         Sent batch = Sent.of(batches);
         if (!batch.isIdempotent() || !partition.isLeader()) {
             return Errors.NONE;
         }
-        Errors error = checkFirst(batch);
+        Errors error = checkFirst(batch, mayBeAhead);
         if (error != Errors.NONE) {
             // Not in the other tables, which would hold up the producer in all partitions.
             rememberSequence(batch);
@@ -74,7 +77,7 @@ final class BatchOrder {
         return error;
     }
 
-    private Errors checkFirst(Sent batch) {
+    private Errors checkFirst(Sent batch, boolean mayBeAhead) {
         Errors recent = recentError(batch);
         try {
             if (partition.log().mayKnowProducer(batch.producerId())) {
@@ -90,7 +93,7 @@ final class BatchOrder {
             case BEHIND_REJECTED -> true;
             case RETRY -> false;
             // A producer retries only from its earliest batch, so one rejection shows whether this is that.
-            case UNKNOWN -> batch.sequence() > 0 && (recent != Errors.NONE || (isNewLeader() && sequences.hasSpace()));
+            case UNKNOWN -> batch.sequence() > 0 && (recent != Errors.NONE || (mayBeAhead && sequences.hasSpace()));
         };
         if (!mayOvertake) {
             return Errors.NONE;

@@ -187,7 +187,7 @@ final class LeaderAppends {
     /// Inside the mailbox. A gap after rejected records is rejected with a retriable error, see [BatchOrder].
     private AppendOutcome append(ByteBuffer batches, AppendTerms terms) {
         if (terms.origin().isClient()) {
-            Errors overtaking = order.check(batches);
+            Errors overtaking = order.check(batches, terms.sendsAhead());
             if (overtaking != Errors.NONE) {
                 return refusedBefore(overtaking);
             }

@@ -14,6 +14,11 @@ public record ClientSoftware(String name, String version) {
         version = cut(version);
     }
 
+    /// Whether it is Apache Kafka's Java client.
+    public boolean isJava() {
+        return name.equals("apache-kafka-java");
+    }
+
     private static String cut(String text) {
         return text.length() <= LONGEST ? text : text.substring(0, LONGEST);
     }

@@ -118,6 +118,10 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
         private final ProduceRequestData request;
         private final ProduceResponseData response = new ProduceResponseData();
 
+        /// Only the Java producer is known to. Others would gain nothing from a rejection at a new leader, and kafkajs
+        /// can lose records when it retries.
+        private final boolean sendsAhead;
+
         /// Partitions not decided yet, and one for the loop over them.
         private final AtomicInteger open = new AtomicInteger(1);
 
@@ -146,6 +150,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
         Exchange(RequestContext context, ProduceRequestData request) {
             this.context = context;
             this.request = request;
+            this.sendsAhead = context.software().isJava();
         }
 
         void run() {
@@ -303,7 +308,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
 
         private void append(
                 Partition partition, BufferRecords records, boolean validated, AppendCallback.WithEpoch then) {
-            AppendTerms terms = AppendTerms.ofClient(request.acks() == ACKS_ALL, validated);
+            AppendTerms terms = AppendTerms.ofClient(request.acks() == ACKS_ALL, validated, sendsAhead);
             if (isTransactional(records)) {
                 produceInTransaction(
                         partition, records, terms.with(verification.produceTerms(context.apiVersion())), then);

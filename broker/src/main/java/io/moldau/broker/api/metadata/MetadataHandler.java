@@ -121,7 +121,7 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
         // Producers always allow the creation. Admin clients never do, and would report the other name's errors.
         if (request.allowAutoTopicCreation()
                 && !image.trash().formerNames().isEmpty()
-                && context.software().name().equals(RenamedTopics.JAVA_CLIENT)) {
+                && context.software().isJava()) {
             RenamedTopics.addFormerNames(
                     names,
                     image,

@@ -15,8 +15,6 @@ import java.util.function.Predicate;
 /// The topics that were undeleted under another name, from level 14 on. A client may still have such a topic's id
 /// under the former name, and some keep it for as long as they run. Thread-safe.
 public final class RenamedTopics {
-    static final String JAVA_CLIENT = "apache-kafka-java";
-
     /// Twelve times the default of `metadata.max.age.ms`, after which a Java client replaces its whole cache.
     private static final long RECENT_MS = TimeUnit.HOURS.toMillis(1);
 

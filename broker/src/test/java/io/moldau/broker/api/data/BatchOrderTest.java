@@ -6,6 +6,8 @@ import io.moldau.broker.replica.TopicSettings;
 import io.moldau.common.Errors;
 import io.moldau.log.LogConfig;
 import io.moldau.testing.MockTime;
+import io.moldau.wire.message.ApiVersionsRequestData;
+import io.moldau.wire.message.ApiVersionsResponseData;
 import io.moldau.wire.message.ProduceRequestData;
 import io.moldau.wire.message.ProduceRequestData.PartitionProduceData;
 import io.moldau.wire.message.ProduceRequestData.TopicProduceData;
@@ -114,17 +116,33 @@ class BatchOrderTest {
     @ParameterizedTest(name = "the replica has moved here: {0}")
     @ValueSource(booleans = {false, true})
     void batchesWaitForOneThatWentToThePreviousLeader(boolean moved) {
+        introduce("apache-kafka-java");
         failOver(moved ? List.of(1) : List.of(1, 2));
 
         assertLateBatchesWaitFor(0);
     }
 
     @Test
+    void aNewLeaderAcceptsAnyFirstBatchOfOtherClients() {
+        introduce("librdkafka");
+        failOver(List.of(1, 2));
+
+        assertThat(produce(100)).isEqualTo(Errors.NONE);
+    }
+
+    @Test
     void anUnknownProducerNeedsARetryOnlyAtANewLeader() {
+        introduce("apache-kafka-java");
         failOver(List.of(1, 2));
         time.advance(Duration.ofMinutes(10));
 
         assertThat(produce(100)).isEqualTo(Errors.NONE);
+    }
+
+    private void introduce(String software) {
+        var request =
+                new ApiVersionsRequestData().setClientSoftwareName(software).setClientSoftwareVersion("1");
+        client.call(ApiKey.API_VERSIONS, 3, request, ApiVersionsResponseData.class);
     }
 
     private void failOver(List<Integer> replicas) {

@@ -20,6 +20,7 @@ import io.moldau.broker.replica.PartitionRegistry;
 import io.moldau.broker.replica.Replication;
 import io.moldau.broker.replica.TailCache;
 import io.moldau.broker.replica.TopicSettings;
+import io.moldau.broker.request.ClientSoftware;
 import io.moldau.broker.request.NodeRequestHandler;
 import io.moldau.broker.request.RequestMetrics;
 import io.moldau.broker.request.RequestRouter;
@@ -255,6 +256,7 @@ public final class DataNode implements AutoCloseable {
                 () -> image,
                 group -> new TopicPartition("__consumer_offsets", 0));
         router.on(ApiKey.API_VERSIONS, ApiVersionsRequestData.class, (context, request) -> {
+            context.introduce(new ClientSoftware(request.clientSoftwareName(), request.clientSoftwareVersion()));
             var response = new ApiVersionsResponseData();
             for (ApiKey api : List.of(
                     ApiKey.PRODUCE,
