@@ -128,7 +128,12 @@ final class Membership {
             List<Voter> remaining =
                     voters.stream().filter(voter -> !voter.equals(leaving)).toList();
             String refusal = "Without voter " + nodeId + " the quorum would lose its majority";
-            return awaitMajority(remaining, refusal, askedMs, time.nanoseconds() + CATCH_UP_NANOS)
+            String uncommitted =
+                    "A majority of the present voters must store the removal of voter " + nodeId + ", and cannot";
+            long deadlineNanos = time.nanoseconds() + CATCH_UP_NANOS;
+            return awaitMajority(remaining, refusal, askedMs, deadlineNanos)
+                    // Ratis commits a change by the majorities of both the old and the new voters.
+                    .thenCompose(_ -> awaitMajority(voters, uncommitted, askedMs, deadlineNanos))
                     .thenCompose(_ -> removed(leader, leaving, voters));
         });
     }
@@ -187,7 +192,7 @@ final class Membership {
             throw new ApiException(
                     Errors.INVALID_REQUEST,
                     refusal + ", because the voters " + behind + " do not respond, do not store the log, or have a"
-                            + " full or hanging metadata disk. Start, repair or remove those first.");
+                            + " full or hanging metadata disk. Start or repair them first. One can also be removed, if the healthy voters are a majority.");
         }
         requestEvidence();
         return CompletableFuture.completedFuture(null)

@@ -60,6 +60,9 @@ class UnhealthyVoterDiskTest {
 
             try (var _ = fill(quorum.directory(leader))) {
                 awaitCountedForAStop(quorum, Set.of(second));
+                assertThatThrownBy(() -> quorum.remove(leader))
+                        .as("the present voters must commit a removal too")
+                        .hasMessageContaining("the voters [" + leader + "]");
             }
             quorum.remove(second);
             quorum.startDynamic(4);
