@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.common.Uuid;
 import io.moldau.ops.json.Json;
+import io.moldau.ops.report.Diagnosis;
+import io.moldau.ops.report.Finding;
 import io.moldau.ops.report.QuorumReport;
 import io.moldau.ops.report.QuorumReport.Address;
 import io.moldau.ops.report.QuorumReport.Quorum;
@@ -61,6 +63,22 @@ class QuorumReportTest {
                               "sinceLastFetchMs": 200,
                               "sinceCaughtUpMs": 1500,
                         """);
+    }
+
+    @Test
+    void votersThatRespondButCannotStoreMoreAreShownAndDiagnosed() {
+        List<Replica> voters = List.of(caughtUp(1, 60_000), caughtUp(2, 60_000), caughtUp(3, 2_000));
+
+        var report = QuorumReport.of("c", new Quorum(1, 7, 119, voters, List.of(), Map.of()), Map.of(), NOW);
+
+        assertThat(report.voters().getFirst().sinceCaughtUpMs()).hasValue(60_000);
+        assertThat(Finding.text(Diagnosis.quorum(report)))
+                .contains("Controller 1 responds, but for 60 s", "Controller 2 responds, but for 60 s")
+                .doesNotContain("Controller 3");
+    }
+
+    private static Replica caughtUp(int id, long agoMs) {
+        return new Replica(id, new Uuid(0, id), 119, OptionalLong.of(NOW), OptionalLong.of(NOW - agoMs));
     }
 
     @Test

@@ -28,6 +28,9 @@ public final class Diagnosis {
     /// As `moldau_log_directory_space_level` has it.
     private static final int FULL = 2;
 
+    /// Longer than a busy disk delays an fsync, or a restarted voter needs to catch up.
+    private static final long BEHIND_MS = 30_000;
+
     private static final double IMBALANCE = 0.10;
     private static final int DAYS_TO_RENEW = 14;
     private static final double SECONDS_A_DAY = 86_400;
@@ -64,6 +67,12 @@ public final class Diagnosis {
             boolean leads = voter.id() == quorum.leaderId();
             if (!leads && voter.sinceFetchMs().orElse(Long.MAX_VALUE) > SILENT_MS && quorum.leaderId() >= 0) {
                 findings.add(silent(voter.id(), quorum));
+            } else if (quorum.leaderId() >= 0 && voter.sinceCaughtUpMs().orElse(0) > BEHIND_MS) {
+                findings.add(Finding.warning(
+                        "Controller " + voter.id() + " responds, but for "
+                                + voter.sinceCaughtUpMs().orElse(0) / 1000
+                                + " s it has lagged behind the metadata log, or had a full or hanging metadata disk.",
+                        "Check its log and the free space of that disk. Until then, stop no other controller."));
             }
         }
         if (voters.size() % 2 == 0 && !voters.isEmpty()) {

@@ -56,7 +56,8 @@ public record QuorumReport(String clusterId, int leaderId, long epoch, long high
     /// @param lag how many entries the leader has that it has not; -1 if unknown
     /// @param sinceFetchMs how long ago it asked for entries; empty if it never did, and for the
     ///     leader
-    /// @param sinceCaughtUpMs how long ago it had all of them
+    /// @param sinceCaughtUpMs how long ago it had all of them and a healthy disk; empty if it never had, and for
+    ///     a leader that has them now
     public record Member(
             int id,
             Role role,
@@ -99,6 +100,8 @@ public record QuorumReport(String clusterId, int leaderId, long epoch, long high
     private static Member member(Replica state, Role role, long leaderEnd, List<Address> addresses, long nowMs) {
         boolean known = state.logEndOffset() >= 0 && leaderEnd >= 0;
         boolean leads = role == Role.LEADER;
+        boolean leadsWithHealthyDisk = leads
+                && state.lastCaughtUpMs().orElse(-1) >= state.lastFetchMs().orElse(-1);
         return new Member(
                 state.id(),
                 role,
@@ -106,7 +109,7 @@ public record QuorumReport(String clusterId, int leaderId, long epoch, long high
                 state.logEndOffset(),
                 known ? Math.max(0, leaderEnd - state.logEndOffset()) : -1,
                 leads ? OptionalLong.empty() : since(state.lastFetchMs(), nowMs),
-                leads ? OptionalLong.empty() : since(state.lastCaughtUpMs(), nowMs),
+                leadsWithHealthyDisk ? OptionalLong.empty() : since(state.lastCaughtUpMs(), nowMs),
                 addresses);
     }
 
