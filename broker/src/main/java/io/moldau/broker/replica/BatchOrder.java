@@ -105,8 +105,8 @@ final class BatchOrder {
     /// The retriable error that the producer got within the last seconds, or [Errors#NONE].
     Errors recentError(Sent batch) {
         long now = now();
-        Errors here = ofPartition.lately(batch.producerId(), now);
-        return here != Errors.NONE ? here : ofNode.lately(batch.producerId(), now);
+        Errors here = ofPartition.any() ? ofPartition.lately(batch.producerId(), now) : Errors.NONE;
+        return here != Errors.NONE || !ofNode.any() ? here : ofNode.lately(batch.producerId(), now);
     }
 
     void rejected(Sent batch, Errors error) {

@@ -16,6 +16,7 @@ import io.moldau.log.dir.LogDirs;
 import io.moldau.log.storage.StorageException;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
+import io.moldau.metadata.image.TrashedTopic;
 import io.moldau.metadata.partition.PartitionRegistration;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -260,10 +261,14 @@ public final class PartitionRegistry implements AutoCloseable {
         long now = services.time().nanoseconds();
         services.withoutReplica().refused(batch.producerId(), Errors.NOT_LEADER_OR_FOLLOWER, now);
         RejectedSequences sequences = services.rejectedSequences();
-        if (topicName == null) {
+        // The producer's next batch may have the id of a new topic of that name.
+        String name = topicName == null && image.get().trash().topic(topicId) instanceof TrashedTopic deleted
+                ? deleted.name()
+                : topicName;
+        if (name == null) {
             sequences.rejected(batch.producerId(), topicId, partition, batch.sequence(), now);
         } else {
-            sequences.rejected(batch.producerId(), new TopicPartition(topicName, partition), batch.sequence(), now);
+            sequences.rejected(batch.producerId(), new TopicPartition(name, partition), batch.sequence(), now);
         }
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.replica.TopicSettings;
 import io.moldau.common.Errors;
+import io.moldau.common.Uuid;
 import io.moldau.log.LogConfig;
 import io.moldau.testing.MockTime;
 import io.moldau.wire.message.ApiVersionsRequestData;
@@ -73,6 +74,17 @@ class BatchOrderTest {
         node.change("t", 0, DataApisTest.registered(List.of(1), List.of(1), 1, 0, 2));
 
         assertLateBatchesWaitFor(first);
+    }
+
+    @Test
+    void lateBatchesWaitForOneThatNamedTheIdOfADeletedTopic() {
+        Uuid deleted = createTopic();
+        node.trashTopic(deleted);
+        createTopic();
+        assertThat(produce(13, new TopicProduceData().setTopicId(deleted), 0, batch(0, 1)))
+                .isEqualTo(Errors.UNKNOWN_TOPIC_ID);
+
+        assertLateBatchesWaitFor(0);
     }
 
     @Test
@@ -190,11 +202,11 @@ class BatchOrderTest {
         assertThat(node.partition("t", 0).logEndOffset()).isEqualTo(3);
     }
 
-    private void createTopic() {
+    private Uuid createTopic() {
         LogConfig config = LogConfig.DEFAULTS.toBuilder()
                 .maxMessageBytes(MAX_MESSAGE_BYTES)
                 .build();
-        node.createTopic("t", 1, new TopicSettings(config, 2));
+        return node.createTopic("t", 1, new TopicSettings(config, 2));
     }
 
     private ByteBuffer batch(int sequence, int valueBytes) {
@@ -209,12 +221,16 @@ class BatchOrderTest {
     }
 
     private Errors produce(int partition, ByteBuffer batch) {
+        return produce(9, new TopicProduceData().setName("t"), partition, batch);
+    }
+
+    private Errors produce(int version, TopicProduceData topic, int partition, ByteBuffer batch) {
         var data = new PartitionProduceData().setIndex(partition).setRecords(HeapRecords.of(batch));
         var request = new ProduceRequestData()
                 .setAcks((short) -1)
                 .setTimeoutMs(30_000)
-                .setTopicData(List.of(new TopicProduceData().setName("t").setPartitionData(List.of(data))));
-        var response = client.call(ApiKey.PRODUCE, 9, request, ProduceResponseData.class);
+                .setTopicData(List.of(topic.setPartitionData(List.of(data))));
+        var response = client.call(ApiKey.PRODUCE, version, request, ProduceResponseData.class);
         return Errors.forCode(
                 response.responses().getFirst().partitionResponses().getFirst().errorCode());
     }

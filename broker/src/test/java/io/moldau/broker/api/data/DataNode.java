@@ -62,10 +62,12 @@ import io.moldau.metadata.message.AllocateProducerIdsResponse;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.quota.QuotaKey;
 import io.moldau.metadata.record.FeatureLevelRecord;
+import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.PartitionRecord;
 import io.moldau.metadata.record.RemoveTopicRecord;
 import io.moldau.metadata.record.TopicRecord;
+import io.moldau.metadata.record.TrashTopicRecord;
 import io.moldau.wire.message.ApiVersionsRequestData;
 import io.moldau.wire.message.ApiVersionsResponseData;
 import io.moldau.wire.message.CreateTopicsRequestData;
@@ -426,6 +428,14 @@ public final class DataNode implements AutoCloseable {
         delta.replay(MetadataRecords.of(RemoveTopicRecord.newBuilder()
                 .setTopicId(MetadataRecords.id(id))
                 .build()));
+        publish(delta);
+    }
+
+    synchronized void trashTopic(Uuid id) {
+        var delta = new MetadataDelta(image);
+        delta.replay(MetadataRecord.newBuilder()
+                .setTrashTopic(TrashTopicRecord.newBuilder().setTopicId(MetadataRecords.id(id)))
+                .build());
         publish(delta);
     }
 
