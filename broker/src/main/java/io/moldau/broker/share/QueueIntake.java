@@ -97,6 +97,7 @@ final class QueueIntake {
                 ? known
                 : new DelayedRecords(stored, start, logEnd, services.delayMemory());
         skipFinished();
+        memory.setActive(true);
     }
 
     /// Records that wait when `moldau.queue.headers` is switched off keep their due times, and so the headers count
@@ -551,6 +552,7 @@ final class QueueIntake {
 
     void setIdle(boolean idle) {
         this.idle = idle;
+        memory.setActive(!idle && !closed);
     }
 
     /// What a reload as an idle queue would release while memory is short. Due records would all enter again.
@@ -571,6 +573,7 @@ final class QueueIntake {
 
     void close() {
         closed = true;
+        memory.setActive(false);
         countMemory();
         if (delays != null) {
             delays.close();

@@ -498,15 +498,86 @@ class QueueRecordsTest {
         reserve = new WindowReserve(reserveMemory);
     }
 
-    private QueueRecords failInNewPartition(String group, int count, int key, long dueMs) throws IOException {
+    private QueueRecords newPartition(String group) throws IOException {
         groupId = group;
         log.clear();
         storedRuns.clear();
         stored = new Snapshot(0, 0, List.of());
+        return load(orderedBackoff());
+    }
+
+    private QueueRecords failInNewPartition(String group, int count, int key, long dueMs) throws IOException {
+        return failIn(newPartition(group), count, key, dueMs);
+    }
+
+    /// @param queue it has read nothing yet
+    private QueueRecords failIn(QueueRecords queue, int count, int key, long dueMs) {
+        log.clear();
         for (int i = 0; i < count; i++) {
             append(key, dueMs, RecordFacts.NEVER);
         }
-        return fill(load(orderedBackoff()), true);
+        return fill(queue, true);
+    }
+
+    private List<Long> drainHealthyRecords(QueueRecords queue, long dueMs) {
+        for (int i = 0; i < 1_000; i++) {
+            append(0, dueMs, RecordFacts.NEVER);
+        }
+        return drain(queue);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, 0, -1", "5, 1, -1", "5, 0, 0", "30, 0, -1", "30, 1, -1", "30, 0, 0"})
+    void stuckPartitionsDoNotStopAnotherOfTheirGroup(int stuck, int key, long dueMs) throws IOException {
+        useSmallHeap();
+        var all = new ArrayList<QueueRecords>();
+        for (int i = 0; i <= stuck; i++) {
+            all.add(newPartition("g"));
+        }
+        all.subList(0, stuck).forEach(it -> failIn(it, 10_000, key, dueMs));
+        assertThat(windows.fits(WindowMemory.RECORD_BYTES)).isFalse();
+        assertThat(reserve.availableBytes("g")).isLessThan(WindowMemory.RECORD_BYTES);
+
+        assertThat(drainHealthyRecords(failIn(all.getLast(), 400, key, dueMs), dueMs))
+                .hasSize(1_000);
+        all.forEach(QueueRecords::close);
+        assertThat(List.of(windows.used(), reserveMemory.used())).containsOnly(0L);
+    }
+
+    @Test
+    void aPartitionThatJoinsStuckOnesOfItsGroupIsNotStopped() throws IOException {
+        useSmallHeap();
+        for (int i = 0; i < 16; i++) {
+            failInNewPartition("g", 10_000, 0, -1);
+        }
+
+        assertThat(drainHealthyRecords(failInNewPartition("g", 400, 0, -1), -1)).hasSize(1_000);
+    }
+
+    @Test
+    void idleAndClosedPartitionsDoNotReduceThePartsOfOthers() throws IOException {
+        useSmallHeap();
+        windows.reserve(windows.limit());
+        failInNewPartition("g", 10_000, 0, -1);
+        for (int i = 0; i < 100; i++) {
+            newPartition("idle").intake().setIdle(true);
+            QueueRecords closed = newPartition("closed");
+            closed.close();
+            closed.intake().setIdle(false);
+        }
+
+        assertThat(drainHealthyRecords(failInNewPartition("g", 700, 0, -1), -1)).hasSize(1_000);
+    }
+
+    @Test
+    void theReserveIsNotOverdrawnByPartitionsThatKeepJoining() throws IOException {
+        useSmallHeap();
+        windows.reserve(windows.limit());
+        for (int i = 0; i < 100; i++) {
+            failInNewPartition("group-" + i, 2_000, 0, -1);
+        }
+
+        assertThat(reserveMemory.used()).isBetween(reserveMemory.limit() * 9 / 10, reserveMemory.limit());
     }
 
     @ParameterizedTest
@@ -522,11 +593,8 @@ class QueueRecordsTest {
 
         QueueRecords queue = failInNewPartition("other", 400, key, dueMs);
         all.add(queue);
-        for (int i = 0; i < 1_000; i++) {
-            append(0, dueMs, RecordFacts.NEVER);
-        }
 
-        assertThat(drain(queue)).hasSize(1_000);
+        assertThat(drainHealthyRecords(queue, dueMs)).hasSize(1_000);
         assertThat(reserveMemory.used()).isBetween(1L, reserveMemory.limit());
         assertThat(windows.used())
                 .isLessThanOrEqualTo(

@@ -29,8 +29,8 @@ public enum MemoryUse {
     BACKUP(Area.HEAP, 3),
     /// The unfinished records that work queues have read ahead.
     QUEUE_WINDOWS(Area.HEAP, 2),
-    /// More of them, lent to each group that would otherwise stop because that share is full.
-    QUEUE_RESERVE(Area.HEAP, 1),
+    /// More of them, lent to each partition and group that would otherwise stop because that share is full.
+    QUEUE_RESERVE(Area.HEAP, 2),
     /// The due times of the records that wait in work queues.
     DELAYED_RECORDS(Area.HEAP, 4),
     /// Frames of clients, from their first byte until they are handled.
