@@ -253,6 +253,8 @@ final class RatisLifecycle {
             pauseOrFail("storing the voters", e);
         }
         parts.inMaintenance(owner::votersChanged);
+        // A voter that joins learns of its leader before it knows that there are several voters.
+        watchLeader();
     }
 
     /// On the applying thread, after Ratis failed to write its file of voters. Writing it again shows the cause.
@@ -273,6 +275,10 @@ final class RatisLifecycle {
         if (member.log() instanceof RaftLog log) {
             logFileWatch.checkNow(log);
         }
+        watchLeader();
+    }
+
+    private void watchLeader() {
         RaftServer.Division own = member.division;
         if (!member.closing
                 && own != null

@@ -456,6 +456,19 @@ class RatisClusterTest {
                 () -> leader().quorum.addVoter(voter(2, new Uuid(2, 2)), 30_000).get(WAIT_SECONDS, TimeUnit.SECONDS));
     }
 
+    /// A leader that no voter watches suspects that it is unreachable, and its crash is noticed only by a timeout.
+    @Test
+    void aVoterThatJoinsWatchesTheLeaderWithoutAnElection() throws Exception {
+        Member founder = startDynamic(1, true, Map.of());
+        bootstrap();
+        int term = founder.quorum.state().epoch();
+
+        add(startDynamic(2, false, Map.of()));
+
+        await("the leader is watched", founder.quorum::isReachedByVoter);
+        assertThat(founder.quorum.state().epoch()).isEqualTo(term);
+    }
+
     @Test
     void aVoterThatJoinedIsOneAfterItsRestart() throws Exception {
         startDynamic(1, true, Map.of());
