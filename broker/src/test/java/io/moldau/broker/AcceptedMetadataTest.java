@@ -9,6 +9,7 @@ import io.moldau.common.TopicPartition;
 import io.moldau.log.dir.RunMarks;
 import io.moldau.log.dir.TruncatedCopies;
 import io.moldau.log.storage.NioLogStorage;
+import io.moldau.metadata.partition.EpochGenerations;
 import io.moldau.metadata.partition.PartitionRegistration;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,6 +21,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -131,6 +133,31 @@ class AcceptedMetadataTest {
         start(CONTROLLER, 1, 2);
 
         assertThat(registration(2).leaderEpoch()).isGreaterThan(abandonedEpoch);
+    }
+
+    @Test
+    void aSecondRestoreSkipsTheEpochOfALogWhoseRecordsAreAllDeleted() throws Exception {
+        restoreController();
+        accept(1);
+        start(CONTROLLER, 1);
+        write("after-the-first-restore");
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()))) {
+            admin.deleteRecords(Map.of(
+                            new org.apache.kafka.common.TopicPartition("t", 0), RecordsToDelete.beforeOffset(-1)))
+                    .all()
+                    .get();
+        }
+        int abandonedEpoch = registration(1).leaderEpoch();
+        stop(1, CONTROLLER);
+
+        restoreController();
+        accept(1);
+        // This start recovers the log, and cannot register.
+        cluster.begin(1);
+        stop(1);
+        start(CONTROLLER, 1);
+
+        assertThat(registration(1).leaderEpoch()).isGreaterThanOrEqualTo(EpochGenerations.next(abandonedEpoch));
     }
 
     @Test

@@ -71,7 +71,8 @@ public final class DirectoryEvidence implements MetadataPublisher {
                 .addAllLogDirEvidence(directories)
                 .setMissingReplicasTruncated(logs.missingFolders().size() > MAX_MISSING);
         if (previous.wasInvalidated()) {
-            registration.setAbandonedLeaderEpoch(logs.highestLeaderEpoch());
+            registration.setAbandonedLeaderEpoch(
+                    Math.max(logs.highestLeaderEpoch(), logs.runMarks().abandonedLeaderEpoch()));
         }
         if (latestRun instanceof LatestRun latest) {
             registration.setLatestRun(latest);

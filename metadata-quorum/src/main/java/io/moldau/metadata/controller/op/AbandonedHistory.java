@@ -29,7 +29,7 @@ final class AbandonedHistory {
     /// The records go before all other changes of the registration, which then apply to the new epochs. They are of
     /// types that every release replays.
     ///
-    /// @param request with the highest leader epoch in any log of the broker
+    /// @param request with the highest leader epoch that the broker knows of the abandoned metadata
     static List<MetadataRecord> skip(MetadataImage image, RegisterBrokerRequest request, long brokerEpoch) {
         int brokerId = request.getBrokerId();
         var records = new ArrayList<MetadataRecord>();

@@ -59,7 +59,9 @@ public enum FileFormat {
             "\\.lock|\\.moldau-(reserve(-last)?|probe)|(recovering|founder|superseded)\\.mark|(found|resume|stop)\\.order"
                     + "|moldau-fsync-failed",
             0,
-            0);
+            0),
+    /// Written at every level: earlier releases ignore it.
+    ABANDONED_EPOCH("moldau-abandoned-epoch", 1, 1);
 
     private static final String TEMPORARY = ".tmp";
 
