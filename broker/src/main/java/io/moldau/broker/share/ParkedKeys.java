@@ -50,7 +50,7 @@ final class ParkedKeys {
     private final TreeSet<Key> advancing =
             new TreeSet<>(Comparator.<Key>comparingLong(it -> it.from).thenComparingInt(it -> it.hash));
 
-    /// A key's records are read when it has under a quarter of this in the window, until it has so many.
+    /// A key gets up to so many records in the window, and starts a read when it has under a quarter of them.
     private int portion = MAX_PORTION;
 
     /// @param logEnd after an unclean election the log may end before what was stored
@@ -142,13 +142,14 @@ final class ParkedKeys {
         return window.countOfKey(key.hash, portion / 4) < portion / 4 && !window.isFailing(key.hash);
     }
 
-    /// Hands over the records of every key that needs some and has its position within the scan.
+    /// Fills the portion of every key that is not failing and has its position within the scan. A key that needs no
+    /// records yet would otherwise read the same offsets again by itself.
     ///
     /// @param admit returns false if the queue cannot take the record now
     void resume(RecordFacts.Scan scan, Predicate<RecordFacts> admit) {
         var reading = new HashMap<Integer, Key>();
-        for (Key key : advancing) {
-            if (key.from >= scan.from() && key.from < scan.end() && needsRecords(key)) {
+        for (Key key : keys.values()) {
+            if (key.from >= scan.from() && key.from < scan.end() && !window.isFailing(key.hash)) {
                 reading.put(key.hash, key);
             }
         }

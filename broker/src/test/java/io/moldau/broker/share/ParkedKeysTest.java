@@ -215,6 +215,20 @@ class ParkedKeysTest {
     }
 
     @Test
+    void parkedKeysThatCatchUpShareTheirReads() {
+        var random = new Random(1);
+        for (int i = 0; i < 100_000; i++) {
+            queue.append(1 + random.nextInt(50), 1);
+        }
+        run(100, _ -> true);
+        assertThat(queue.records.intake().parked().size()).isEqualTo(50);
+        queue.offsetsRead = 0;
+
+        assertEachKeyInOrder(run(2_500, _ -> false));
+        assertThat(queue.offsetsRead / queue.log.size()).isLessThan(15);
+    }
+
+    @Test
     void pausesOfAWorkerParkNoKeyOfAHealthyBacklog() {
         appendInRotation(50, 50_000);
         run(10, _ -> false);
