@@ -1,5 +1,6 @@
 package io.moldau.broker.backup;
 
+import io.moldau.broker.backup.PruneRetentions.Retention;
 import io.moldau.log.piece.Pieces;
 import io.moldau.log.store.ObjectStore;
 import io.moldau.log.store.StoreException;
@@ -48,7 +49,8 @@ public record BackupPruning(BackupStore store, String source, int maxObjects) {
     }
 
     /// For a prune that was not given its source, and so may be the job of a copy of the cluster. It also keeps what
-    /// [CutHistories] requires and the [DivergedCuts], and passes a warning about them to `warnings`.
+    /// the [PruneRetentions] and [CutHistories] require and the [DivergedCuts], and passes a warning about them to
+    /// `warnings`.
     public Result pruneKeepingDiverged(long sinceMs, long nowMs, Consumer<String> warnings) throws StoreException {
         return prune(sinceMs, nowMs, warnings);
     }
@@ -123,6 +125,11 @@ public record BackupPruning(BackupStore store, String source, int maxObjects) {
                 warnings.accept(sharedSourceWarning(shared.size()));
             }
             old.removeAll(new HashSet<>(shared));
+            for (Retention other : new PruneRetentions(store.objects(), source).read()) {
+                if (old.removeAll(other.needs(cuts, nowMs))) {
+                    warnings.accept(retentionWarning(other));
+                }
+            }
             List<CutName> diverged = old.isEmpty() ? List.of() : DivergedCuts.among(store, old, cuts);
             diverged.forEach(cut -> warnings.accept(divergedWarning(cut)));
             old.removeAll(diverged);
@@ -137,6 +144,13 @@ public record BackupPruning(BackupStore store, String source, int maxObjects) {
         return "two clusters have written cuts of this source side by side, and either may be running this command."
                 + " Expired cuts that stay: " + kept + ". Give the copy of the cluster its own moldau.backup.url."
                 + " Once the newest cut is the original's, delete them by a prune with --source " + source + ".";
+    }
+
+    private String retentionWarning(Retention other) {
+        return "expired cuts stay, because this source was pruned with --keep-days " + other.days() + " at "
+                + Instant.ofEpochMilli(other.usedMs()) + ". If this cluster is a copy, give it its own"
+                + " moldau.backup.url. To shorten the retention of those cuts, prune once with --source " + source
+                + ".";
     }
 
     private String divergedWarning(CutName cut) {

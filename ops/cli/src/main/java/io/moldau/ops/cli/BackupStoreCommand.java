@@ -6,6 +6,7 @@ import io.moldau.broker.backup.BackupVerification;
 import io.moldau.broker.backup.CutGaps;
 import io.moldau.broker.backup.CutName;
 import io.moldau.broker.backup.PruneOwnership;
+import io.moldau.broker.backup.PruneRetentions;
 import io.moldau.broker.backup.RivalCuts;
 import io.moldau.broker.config.ConfiguredStores;
 import io.moldau.broker.config.NodeConfig;
@@ -359,9 +360,18 @@ abstract class BackupStoreCommand implements Callable<Integer> {
             }
             store.objects().forEach(BackupStore.RESTORING + chosen + "/", this::notePin);
             var pruning = new BackupPruning(store, chosen);
-            return source.isEmpty()
-                    ? pruning.pruneKeepingDiverged(sinceMs, nowMs, warning -> context.note("warning: " + warning))
-                    : pruning.prune(sinceMs, nowMs);
+            var retentions = new PruneRetentions(store.objects(), chosen);
+            if (source.isEmpty()) {
+                retentions.record(days, this::warn);
+                return pruning.pruneKeepingDiverged(sinceMs, nowMs, this::warn);
+            }
+            BackupPruning.Result result = pruning.prune(sinceMs, nowMs);
+            retentions.replaceWith(days, this::warn);
+            return result;
+        }
+
+        private void warn(String warning) {
+            context.note("warning: " + warning);
         }
 
         private void notePin(ObjectStore.Entry pin) {

@@ -102,6 +102,25 @@ class DrillBackupIT {
         assertThat(last).doesNotExist();
     }
 
+    /// The store has no cut of the copy, so it looks like that of one cluster.
+    @Test
+    void theJobOfASnapshotCopyKeepsProductionsRetention() throws Exception {
+        prune(30, "--config", production.config().toString()).succeeded();
+        snapshotProduction();
+        production.backup("create");
+        drill = start("copy");
+
+        assertThat(prune(0, "--config", drill.config().toString()).output())
+                .contains("Deleted 0 cuts", "--keep-days 30", "--source");
+
+        assertThat(prune(0, "--url", url(), "--source", production.source()).succeeded())
+                .contains("Deleted 2 cuts");
+        production.backup("create");
+        assertThat(prune(0, "--config", production.config().toString()).output())
+                .contains("Deleted 1 cut")
+                .doesNotContain("warning");
+    }
+
     /// Both clusters have restarted once, so they write different records in the same leader epoch.
     @Test
     void productionDoesNotContinueTheChainOfASnapshotCopy() throws Exception {
