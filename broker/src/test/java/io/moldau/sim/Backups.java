@@ -90,6 +90,11 @@ final class Backups {
                     cluster.log().note(null, "cut checked", "");
                 }
             }
+            // A cut that the metadata does not list is recognized by its time.
+            if (!cluster.log().kinds().contains("clock step")
+                    && objects.keys().stream().anyMatch(key -> key.startsWith("forks/"))) {
+                cluster.fail("a backup has marked a cut of its own history as another's", null);
+            }
             if (cuts.size() > 2) {
                 prune(cuts.get(1));
             }

@@ -120,7 +120,8 @@ public record BackupPruning(BackupStore store, String source, int maxObjects) {
             throws StoreException {
         var old = new ArrayList<>(expired(cuts, sinceMs));
         if (warnings != null) {
-            List<CutName> shared = new CutHistories(cuts).kept(old, sinceMs, nowMs);
+            List<CutName> shared =
+                    new CutHistories(cuts, new ForkMarks(store, source).of(cuts)).kept(old, sinceMs, nowMs);
             if (!shared.isEmpty()) {
                 warnings.accept(sharedSourceWarning(shared.size()));
             }
@@ -141,9 +142,10 @@ public record BackupPruning(BackupStore store, String source, int maxObjects) {
     }
 
     private String sharedSourceWarning(int kept) {
-        return "two clusters have written cuts of this source side by side, and either may be running this command."
-                + " Expired cuts that stay: " + kept + ". Give the copy of the cluster its own moldau.backup.url."
-                + " Once the newest cut is the original's, delete them by a prune with --source " + source + ".";
+        return "this source has cuts of two histories: the cluster was rolled back, or a copy of the cluster has"
+                + " written to this store, after the original or side by side with it. Expired cuts that stay: " + kept
+                + ". Give a copy its own moldau.backup.url. Once the newest cut is of the cluster that continues,"
+                + " delete them by a prune with --source " + source + ".";
     }
 
     private String retentionWarning(Retention other) {

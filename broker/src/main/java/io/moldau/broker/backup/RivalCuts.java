@@ -22,7 +22,7 @@ public record RivalCuts(CutName newest, List<CutName> others) {
     ///
     /// @param cuts of one source, newest first; not empty
     public static RivalCuts among(BackupStore store, List<CutName> cuts) throws StoreException {
-        var others = new ArrayList<>(new CutHistories(cuts).otherEnds());
+        var others = new ArrayList<>(new CutHistories(cuts, marks(store, cuts)).otherEnds());
         // An old overlap stays in the store, and must not hide a later rollback.
         for (CutName forked : beforeForks(store, cuts)) {
             if (!forked.sharesActivation(cuts.getFirst()) && others.stream().noneMatch(forked::sharesActivation)) {
@@ -61,12 +61,14 @@ public record RivalCuts(CutName newest, List<CutName> others) {
 
     /// Whether a history ends within a week after the cut, which may then belong to it.
     private static boolean precedesFork(BackupStore store, CutName chosen, List<CutName> cuts) throws StoreException {
+        if (marks(store, cuts).stream().anyMatch(mark -> closelyFollows(mark.cut(), chosen))) {
+            return true;
+        }
         int comparisons = 0;
         for (int i = cuts.size() - 1; i > 0 && comparisons < MAX_COMPARISONS; i--) {
             CutName older = cuts.get(i);
             CutName next = cuts.get(i - 1);
-            long afterMs = older.timeMs() - chosen.timeMs();
-            if (afterMs >= 0 && afterMs <= CutHistories.RECENT_MS && !older.sharesActivation(next)) {
+            if (closelyFollows(older, chosen) && !older.sharesActivation(next)) {
                 comparisons++;
                 if (DivergedCuts.diverge(store, older, next)) {
                     return true;
@@ -76,12 +78,21 @@ public record RivalCuts(CutName newest, List<CutName> others) {
         return false;
     }
 
+    private static boolean closelyFollows(CutName cut, CutName chosen) {
+        long afterMs = cut.timeMs() - chosen.timeMs();
+        return afterMs >= 0 && afterMs <= CutHistories.RECENT_MS;
+    }
+
+    private static List<ForkMarks.Mark> marks(BackupStore store, List<CutName> cuts) throws StoreException {
+        return new ForkMarks(store, cuts.getFirst().source()).of(cuts);
+    }
+
     private boolean involves(CutName cut) {
         return !isEmpty() && (newest.sharesActivation(cut) || others.stream().anyMatch(cut::sharesActivation));
     }
 
     /// If the original has stopped before its copy's first cut, the names look like a failover of the controller.
-    /// Only the records differ then, as they do after a rollback.
+    /// Only the records differ then, as they do after a rollback. Earlier releases wrote no [ForkMarks] for it.
     private static List<CutName> beforeForks(BackupStore store, List<CutName> cuts) throws StoreException {
         var ends = new ArrayList<CutName>();
         int comparisons = 0;

@@ -3,6 +3,7 @@ package io.moldau.broker.component.backup;
 import io.moldau.broker.backup.BackupStore;
 import io.moldau.broker.backup.CutGaps;
 import io.moldau.broker.backup.CutName;
+import io.moldau.broker.backup.ForkMarks;
 import io.moldau.broker.backup.SourceLineage;
 import io.moldau.broker.component.backup.CutAttempt.Key;
 import io.moldau.broker.component.backup.CutAttempt.Target;
@@ -74,6 +75,9 @@ public final class BackupRun {
     private LogStarts starts = new LogStarts(SavedCut.getDefaultInstance());
     private @Nullable PreviousCut previous;
 
+    /// Of the source when the run began, from whichever history.
+    private @Nullable CutName newestCut;
+
     /// Stays until a cut is stored, also from run to run: attempts that upload something may still all fail.
     private String problem;
 
@@ -86,7 +90,6 @@ public final class BackupRun {
     private long names;
     private long copiedBytes;
     private long cutMs;
-    private long newestCutMs;
     private long reportedMs;
     private long checkpointMs;
 
@@ -182,10 +185,9 @@ public final class BackupRun {
         BackupStore store = context.store();
         store.delete(BackupStore.RUNNING, checkpoint);
         chains.clear();
-        CutName newestCut = store.newest(BackupStore.CUTS, source());
+        newestCut = store.newest(BackupStore.CUTS, source());
         requireLastCut(newestCut);
         writeLineage();
-        newestCutMs = newestCut == null ? 0 : newestCut.timeMs();
         Hazards hazards = context.node().hazards();
         own.hazard(newestCut)
                 .ifPresentOrElse(
@@ -422,7 +424,7 @@ public final class BackupRun {
     private void publish(CutAttempt cut) throws StoreException {
         faults.requireNoneAwaited();
         // Restores and prunes go by the names, so a clock that went back must not make this cut look older.
-        long nameMs = Math.max(cutMs, newestCutMs + 1);
+        long nameMs = newestCut == null ? cutMs : Math.max(cutMs, newestCut.timeMs() + 1);
         if (nameMs > cutMs) {
             LOG.warn("A cut is dated after its predecessor, which is ahead of the clock aheadMs={}", nameMs - cutMs);
         }
@@ -451,6 +453,7 @@ public final class BackupRun {
             requireSomeCopied(saved);
             protectStaleChains(saved.build());
         }
+        markFork(cut.image);
         // The current level, because it can rise between the cut's image and its offsets.
         context.store().write(BackupStore.CUTS, name, saved.build(), context.level());
         if (!context.store().exists(BackupStore.RUNNING, checkpoint)) {
@@ -484,6 +487,27 @@ public final class BackupRun {
                 targets.size(),
                 cut.scope.excluded().size(),
                 copiedBytes);
+    }
+
+    /// Before the cut, so that a restore never finds that without the mark. A bucket policy that does not allow the
+    /// prefix must not prevent backups.
+    ///
+    /// @param image that the controller has confirmed. The one at the start of the run may have lagged
+    private void markFork(MetadataImage image) throws StoreException {
+        CutName newest = newestCut;
+        if (newest == null
+                || own.wrote(newest)
+                || new OwnCuts(image.history(), image.backups().backup()).wrote(newest)) {
+            return;
+        }
+        try {
+            new ForkMarks(context.store(), source()).add(newest);
+        } catch (StoreException e) {
+            if (e.kind() != StoreException.Kind.DENIED) {
+                throw e;
+            }
+            LOG.warn("Cannot mark the cut of another history in the store reason=\"{}\"", e.getMessage());
+        }
     }
 
     private SavedChain addChain(SavedCut.Builder saved, Target partition) throws StoreException {

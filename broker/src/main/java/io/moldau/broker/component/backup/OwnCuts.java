@@ -51,7 +51,7 @@ record OwnCuts(MetadataHistory history, BackupRecord state) {
             return Optional.empty();
         }
         return Optional.of("The cut of " + Instant.ofEpochMilli(newest.timeMs()) + " has this cluster's source, but is"
-                + " not from its history, and a restore may take such a cut. If a copy of this cluster is running, give"
+                + " not from its history, so a restore must name its cut. If a copy of this cluster is running, give"
                 + " it another moldau.backup.url. After a rollback to a snapshot, this is expected. It ends with the"
                 + " next backup that finds no later such cut.");
     }

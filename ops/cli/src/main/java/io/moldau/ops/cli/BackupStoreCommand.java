@@ -5,6 +5,7 @@ import io.moldau.broker.backup.BackupStore;
 import io.moldau.broker.backup.BackupVerification;
 import io.moldau.broker.backup.CutGaps;
 import io.moldau.broker.backup.CutName;
+import io.moldau.broker.backup.ForkMarks;
 import io.moldau.broker.backup.PruneOwnership;
 import io.moldau.broker.backup.PruneRetentions;
 import io.moldau.broker.backup.RivalCuts;
@@ -361,12 +362,15 @@ abstract class BackupStoreCommand implements Callable<Integer> {
             store.objects().forEach(BackupStore.RESTORING + chosen + "/", this::notePin);
             var pruning = new BackupPruning(store, chosen);
             var retentions = new PruneRetentions(store.objects(), chosen);
+            BackupPruning.Result result;
             if (source.isEmpty()) {
                 retentions.record(days, this::warn);
-                return pruning.pruneKeepingDiverged(sinceMs, nowMs, this::warn);
+                result = pruning.pruneKeepingDiverged(sinceMs, nowMs, this::warn);
+            } else {
+                result = pruning.prune(sinceMs, nowMs);
+                retentions.replaceWith(days, this::warn);
             }
-            BackupPruning.Result result = pruning.prune(sinceMs, nowMs);
-            retentions.replaceWith(days, this::warn);
+            new ForkMarks(store, chosen).deleteUnused();
             return result;
         }
 

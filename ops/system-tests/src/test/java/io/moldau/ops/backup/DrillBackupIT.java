@@ -80,7 +80,7 @@ class DrillBackupIT {
     }
 
     @Test
-    void theJobOfASnapshotCopyKeepsProductionsLastCut() throws Exception {
+    void theJobOfASnapshotCopyKeepsProductionsCuts() throws Exception {
         snapshotProduction();
         production.send("only in production");
         production.backup("create");
@@ -94,9 +94,9 @@ class DrillBackupIT {
         Ran pruned = prune(0, "--config", drill.config().toString());
 
         assertThat(last).exists();
-        assertThat(pruned.output()).contains("Deleted 2 cuts", "a copy of the cluster", "--source");
+        assertThat(pruned.output()).contains("Deleted 0 cuts", "a copy of the cluster", "--source");
         assertThat(Ran.command("backup", "verify", "--all", "--url", url()).succeeded())
-                .contains("Verified 2 cuts");
+                .contains("Verified 4 cuts");
 
         prune(0, "--url", url(), "--source", production.source()).succeeded();
         assertThat(last).doesNotExist();
@@ -177,6 +177,24 @@ class DrillBackupIT {
 
         assertThat(restore().output())
                 .contains("--at " + cutTimes().get(0), "--at " + cutTimes().get(2), "Nothing was changed");
+    }
+
+    /// No partition ends earlier in the copy's cut, or has other records.
+    @Test
+    void aRestoreMustChooseIfOnlyTheOriginalHasATopic() throws Exception {
+        snapshotProduction();
+        Ran.command("topics", "create", "payments", "-b", production.servers()).succeeded();
+        production.backup("create");
+        drill = start("copy");
+        drill.backup("create");
+        drill.node().close();
+        drill = start("restored");
+
+        assertThat(restore().output())
+                .contains("--at " + cutTimes().get(0), "--at " + cutTimes().get(1), "Nothing was changed");
+
+        prune(0, "--url", url(), "--source", production.source()).succeeded();
+        assertThat(restore().succeeded()).contains("the cluster is open");
     }
 
     @Test
