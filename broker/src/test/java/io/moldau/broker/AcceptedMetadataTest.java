@@ -148,6 +148,7 @@ class AcceptedMetadataTest {
                     .get();
         }
         int abandonedEpoch = registration(1).leaderEpoch();
+        await(() -> Files.exists(directory(1).resolve("moldau-leader-epoch")));
         stop(1, CONTROLLER);
 
         restoreController();

@@ -4,6 +4,7 @@ import io.moldau.common.TopicIdPartition;
 import io.moldau.common.Uuid;
 import io.moldau.log.dir.DirectoryRun;
 import io.moldau.log.dir.LatestDirectories;
+import io.moldau.log.dir.LeaderEpochMark;
 import io.moldau.log.dir.LogDirs;
 import io.moldau.log.dir.RunMarks;
 import io.moldau.metadata.image.BrokerRegistration;
@@ -19,6 +20,8 @@ import io.moldau.metadata.message.ReplicaId;
 import io.moldau.metadata.message.RunEvidence;
 import io.moldau.metadata.message.TopicIds;
 import io.moldau.metadata.message.TopicReplicas;
+import io.moldau.metadata.partition.EpochGenerations;
+import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.record.MetadataRecords;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -71,8 +74,8 @@ public final class DirectoryEvidence implements MetadataPublisher {
                 .addAllLogDirEvidence(directories)
                 .setMissingReplicasTruncated(logs.missingFolders().size() > MAX_MISSING);
         if (previous.wasInvalidated()) {
-            registration.setAbandonedLeaderEpoch(
-                    Math.max(logs.highestLeaderEpoch(), logs.runMarks().abandonedLeaderEpoch()));
+            registration.setAbandonedLeaderEpoch(Math.max(
+                    logs.highestLeaderEpoch(), logs.runMarks().leaderEpoch().get()));
         }
         if (latestRun instanceof LatestRun latest) {
             registration.setLatestRun(latest);
@@ -172,6 +175,21 @@ public final class DirectoryEvidence implements MetadataPublisher {
             logs.runMarks().registered(broker.epoch());
             directories = List.of();
             latestRun = null;
+        }
+        delta.topicsDelta().changedPartitions().forEach((topicId, partitions) -> {
+            for (int partition : partitions) {
+                if (newImage.topics().partition(topicId, partition) instanceof PartitionRegistration changed) {
+                    markGeneration(changed.leaderEpoch());
+                }
+            }
+        });
+    }
+
+    /// Accepted metadata skips to the next generation of leader epochs, so only a new generation needs a write.
+    private void markGeneration(int leaderEpoch) {
+        LeaderEpochMark mark = logs.runMarks().leaderEpoch();
+        if (EpochGenerations.differ(Math.max(mark.get(), 0), leaderEpoch)) {
+            mark.raise(leaderEpoch);
         }
     }
 }

@@ -138,12 +138,12 @@ class FileFormatsTest {
                 // A single node knows no other controllers: see StoredControllersTest.
                 // Only a log that Kafka compacted has gaps between segments: see SegmentGapsTest.
                 // No tombstone expires here: see LogCleanerTest.
-                // Only a command writes the abandoned epoch: see MetadataAcceptTest.
+                // No leader epoch skips here: see AcceptedMetadataTest.
                 .containsAll(EnumSet.complementOf(EnumSet.of(
                         FileFormat.CONTROLLERS,
                         FileFormat.SEGMENT_GAPS,
                         FileFormat.EXPIRED_TOMBSTONES,
-                        FileFormat.ABANDONED_EPOCH)));
+                        FileFormat.LEADER_EPOCH_MARK)));
     }
 
     @Test

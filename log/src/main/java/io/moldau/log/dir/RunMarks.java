@@ -69,8 +69,8 @@ public final class RunMarks {
     private final List<RunMarkWriter> writers;
     private final Map<LogDirectory, DirectoryRun> byDirectory = new LinkedHashMap<>();
     private final Previous previous;
-    private final int abandonedEpoch;
     private final FlushedTopicFiles flushedTopics;
+    private final LeaderEpochMark leaderEpoch;
     private final ReentrantLock round = new ReentrantLock();
     private volatile long brokerEpoch = -1;
     private volatile long writeCount;
@@ -86,25 +86,15 @@ public final class RunMarks {
                         storage, it, () -> brokerEpoch, previousIn(it).writeCount()))
                 .toList();
         this.flushedTopics = new FlushedTopicFiles(storage, byDirectory);
+        this.leaderEpoch = new LeaderEpochMark(storage, byDirectory.keySet());
         this.previous =
                 weakest(byDirectory.values().stream().map(DirectoryRun::summary).toList());
-        this.abandonedEpoch = byDirectory.keySet().stream()
-                .filter(_ -> previous.wasInvalidated())
-                .mapToInt(it -> AbandonedEpoch.read(storage, it.path()))
-                .max()
-                .orElse(-1);
     }
 
     /// Makes the next start report the directory as replaced, so that no controller counts its replicas as complete.
     /// Broker epochs repeat in another history of the metadata, and would prove the wrong registration. The node
     /// must not run.
     public static void invalidate(LogStorage storage, Path directory) throws IOException {
-        invalidate(storage, directory, -1);
-    }
-
-    /// @param leaderEpoch the highest of the abandoned metadata, -1 if only the directory's logs show it
-    public static void invalidate(LogStorage storage, Path directory, int leaderEpoch) throws IOException {
-        AbandonedEpoch.raise(storage, directory, leaderEpoch);
         storage.delete(directory.resolve(CleanShutdownMarker.FILE_NAME));
         storage.delete(directory.resolve(LastStop.FILE_NAME));
         // The place of the write count keeps the epoch and the failures, which still order this node's directories.
@@ -118,13 +108,12 @@ public final class RunMarks {
         return previous;
     }
 
-    /// The highest leader epoch that [#invalidate] has found; -1 unless [Previous#wasInvalidated].
-    public int abandonedLeaderEpoch() {
-        return abandonedEpoch;
-    }
-
     public FlushedTopicFiles flushedTopics() {
         return flushedTopics;
+    }
+
+    public LeaderEpochMark leaderEpoch() {
+        return leaderEpoch;
     }
 
     Previous previousIn(LogDirectory directory) {
@@ -158,6 +147,7 @@ public final class RunMarks {
 
     /// Counts up if a log was written to or a directory has failed since the last call.
     void advance() {
+        leaderEpoch.write();
         round.lock();
         try {
             boolean written = false;

@@ -15,10 +15,6 @@ final class StoredEpochs {
 
     private StoredEpochs() {}
 
-    static boolean exist(LogStorage storage, Path folder) {
-        return storage.isDirectory(folder) && storage.exists(folder.resolve(LeaderEpochCheckpoint.FILE_NAME));
-    }
-
     /// Empty if the file is missing, corrupt or unreadable.
     static LeaderEpochHistory read(LogStorage storage, Path folder) {
         Path file = folder.resolve(LeaderEpochCheckpoint.FILE_NAME);

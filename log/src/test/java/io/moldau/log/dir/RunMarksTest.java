@@ -197,6 +197,39 @@ class RunMarksTest {
     }
 
     @Test
+    void theLeaderEpochIsWrittenAgainAfterAFailureAndNeverFalls() throws IOException {
+        LogDirs dirs = run(storage, DATA);
+        dirs.runMarks().leaderEpoch().raise(131_072);
+        storage.failWrites(1);
+        dirs.runMarks().advance();
+        assertThat(storage.exists(DATA.resolve(LeaderEpochMark.FILE_NAME))).isFalse();
+
+        storage.failWrites(0);
+        dirs.runMarks().leaderEpoch().raise(65_536);
+        dirs.runMarks().advance();
+        dirs.abandon();
+        storage.cutPower(SimulatedStorage.Unforced.LOST);
+
+        try (LogDirs next = open(storage, DATA)) {
+            assertThat(next.runMarks().leaderEpoch().get()).isEqualTo(131_072);
+        }
+    }
+
+    @Test
+    void aCorruptLeaderEpochIsRepairedFromAnotherDirectory() throws IOException {
+        try (LogDirs dirs = run(storage, DATA, SECOND)) {
+            dirs.runMarks().leaderEpoch().raise(65_536);
+            dirs.runMarks().advance();
+        }
+        storage.overwrite(DATA.resolve(LeaderEpochMark.FILE_NAME), new byte[100]);
+        run(storage, DATA, SECOND).close();
+
+        assertThat(storage.readAll(DATA.resolve(LeaderEpochMark.FILE_NAME)))
+                .asString()
+                .isEqualTo("version=1 leaderEpoch=65536\n");
+    }
+
+    @Test
     void aCorruptMarkProvesNothing() throws IOException {
         kill(run(storage, DATA));
         // Turns epoch 7 into 6.

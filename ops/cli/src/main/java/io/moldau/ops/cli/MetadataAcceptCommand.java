@@ -5,7 +5,6 @@ import io.moldau.log.dir.RunMarks;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.NioLogStorage;
 import io.moldau.metadata.image.MetadataPosition;
-import io.moldau.ops.recovery.CopiedEpochs;
 import io.moldau.ops.report.TextTable;
 import java.io.Closeable;
 import java.io.IOException;
@@ -101,7 +100,7 @@ final class MetadataAcceptCommand implements Callable<Integer> {
         try (Closeable _ = storage.lock(directory.resolve(".lock"))) {
             MetadataPosition seen = PositionFile.read(storage, directory).orElse(MetadataPosition.NONE);
             if (forget && !seen.isNone()) {
-                RunMarks.invalidate(storage, directory, CopiedEpochs.highest(directory, context::note));
+                RunMarks.invalidate(storage, directory);
                 storage.rename(directory.resolve(PositionFile.NAME), directory.resolve(PositionFile.NAME + ".old"));
                 storage.syncDirectory(directory);
             }

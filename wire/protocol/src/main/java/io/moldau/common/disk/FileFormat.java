@@ -61,7 +61,7 @@ public enum FileFormat {
             0,
             0),
     /// Written at every level: earlier releases ignore it.
-    ABANDONED_EPOCH("moldau-abandoned-epoch", 1, 1);
+    LEADER_EPOCH_MARK("moldau-leader-epoch", 1, 1);
 
     private static final String TEMPORARY = ".tmp";
 
