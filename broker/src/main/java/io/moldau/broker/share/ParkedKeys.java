@@ -22,11 +22,9 @@ final class ParkedKeys {
     /// Every write repeats them.
     static final int MAX_KEYS = 1_000;
 
-    /// How many slow keys may share a window and still be parked. More would need portions too small for a scan each.
-    static final int MAX_SLOW_KEYS = 128;
-
-    static final int MIN_PORTION = 8;
-    static final int MAX_PORTION = 64;
+    // A key's records are read when it has fewer than the first number in the window, until it has the second.
+    private static final int FEW_RECORDS = 16;
+    static final int ENOUGH_RECORDS = 64;
 
     private static final class Key {
         private final int hash;
@@ -50,20 +48,12 @@ final class ParkedKeys {
     private final TreeSet<Key> advancing =
             new TreeSet<>(Comparator.<Key>comparingLong(it -> it.from).thenComparingInt(it -> it.hash));
 
-    /// A key gets up to so many records in the window, and starts a read when it has under a quarter of them.
-    private int portion = MAX_PORTION;
-
     /// @param logEnd after an unclean election the log may end before what was stored
     ParkedKeys(QueueState.@Nullable Parked stored, long start, long logEnd, QueueWindow window) {
         this.window = window;
         if (stored != null) {
             stored.keys().forEach(it -> park(it.hash(), Math.max(start, Math.min(it.from(), logEnd)), it.count()));
         }
-    }
-
-    /// Sizes the portions so that they leave half of the window to other keys, if they can.
-    void fitInto(long places) {
-        portion = Math.clamp(places / 2 / Math.clamp(keys.size(), 1, MAX_SLOW_KEYS), MIN_PORTION, MAX_PORTION);
     }
 
     /// The caller has given up so many records of the key, which are all that it had from that offset on.
@@ -139,17 +129,16 @@ final class ParkedKeys {
     }
 
     private boolean needsRecords(Key key) {
-        return window.countOfKey(key.hash, portion / 4) < portion / 4 && !window.isFailing(key.hash);
+        return window.countOfKey(key.hash, FEW_RECORDS) < FEW_RECORDS && !window.isFailing(key.hash);
     }
 
-    /// Fills the portion of every key that is not failing and has its position within the scan. A key that needs no
-    /// records yet would otherwise read the same offsets again by itself.
+    /// Hands over the records of every key that needs some and has its position within the scan.
     ///
     /// @param admit returns false if the queue cannot take the record now
     void resume(RecordFacts.Scan scan, Predicate<RecordFacts> admit) {
         var reading = new HashMap<Integer, Key>();
-        for (Key key : keys.values()) {
-            if (key.from >= scan.from() && key.from < scan.end() && !window.isFailing(key.hash)) {
+        for (Key key : advancing) {
+            if (key.from >= scan.from() && key.from < scan.end() && needsRecords(key)) {
                 reading.put(key.hash, key);
             }
         }
@@ -159,7 +148,7 @@ final class ParkedKeys {
             if (key == null || record.offset() < key.from) {
                 continue;
             }
-            if (window.countOfKey(key.hash, portion) == portion) {
+            if (window.countOfKey(key.hash, ENOUGH_RECORDS) == ENOUGH_RECORDS) {
                 reading.remove(key.hash);
                 move(key, record.offset());
             } else if (admit.test(record)) {

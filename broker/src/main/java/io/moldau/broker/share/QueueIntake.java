@@ -431,7 +431,6 @@ final class QueueIntake {
         if (parkedRead() == null) {
             return;
         }
-        parked.fitInto(Math.min(scanLimit(), memory.capacity()));
         parked.resume(scan, read -> {
             RecordFacts record = inOrder(read);
             if (!hasItsTurn(record, now) || room(scanLimit()) <= 0) {

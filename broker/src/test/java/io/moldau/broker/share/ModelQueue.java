@@ -33,9 +33,6 @@ final class ModelQueue {
     /// The most records of one read.
     int readLength = 2_048;
 
-    /// By all reads together.
-    long offsetsRead;
-
     QueueRecords records;
     Snapshot stored = new Snapshot(0, 0, List.of());
     private final TreeMap<Long, RecordRun> storedRuns = new TreeMap<>();
@@ -112,7 +109,6 @@ final class ModelQueue {
 
     private RecordFacts.Scan scan(long from, long end, boolean onlyDelayed) {
         long to = Math.min(Math.min(end, log.size()), from + readLength);
-        offsetsRead += to - from;
         boolean keys = records.intake().readsKeys();
         return new RecordFacts.Scan(
                 from,

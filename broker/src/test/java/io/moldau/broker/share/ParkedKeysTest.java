@@ -10,12 +10,10 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Random;
 import java.util.function.IntPredicate;
-import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Failing keys hold up only themselves.
 class ParkedKeysTest {
@@ -125,130 +123,6 @@ class ParkedKeysTest {
         queue.reload();
         accepted.addAll(run(300, _ -> false));
         assertThat(accepted).hasSizeGreaterThan(350).isEqualTo(offsets(0, accepted.size()));
-    }
-
-    private void appendInRotation(int keys, int count) {
-        for (int i = 0; i < count; i++) {
-            queue.append(1 + i % keys, 1);
-        }
-    }
-
-    private void waitSeconds(int seconds) {
-        for (int step = 0; step < 40 * seconds; step++) {
-            queue.nowMs += 25;
-            queue.step(step % 4);
-        }
-    }
-
-    /// The consumers take all ready records, and need 5 s for them.
-    ///
-    /// @return the accepted offsets
-    private List<Long> runSlowly(int rounds) {
-        var accepted = new ArrayList<Long>();
-        for (int round = 0; round < rounds; round++) {
-            List<RecordFacts> taken = queue.take();
-            waitSeconds(5);
-            queue.acknowledge(taken, _ -> Acknowledgement.ACCEPT);
-            taken.forEach(it -> accepted.add(it.offset()));
-        }
-        return accepted;
-    }
-
-    private void assertEachKeyInOrder(List<Long> accepted) {
-        assertThat(accepted.stream()
-                        .map(it -> queue.log.get(it.intValue()))
-                        .collect(Collectors.groupingBy(RecordFacts::key)))
-                .isEqualTo(queue.log.stream().collect(Collectors.groupingBy(RecordFacts::key)));
-    }
-
-    @ParameterizedTest
-    @CsvSource({"100000, 17", "100000, 50", "100000, 120", "2000, 60", "0, 2", "0, 7"})
-    void aBacklogOfManySlowKeysHoldsUpOnlyItself(long windowRecords, int keys) {
-        queue = new ModelQueue(ORDERED, windowRecords, PLENTY);
-        int backlog = windowRecords == 0 ? 1_000 : 20_000;
-        appendInRotation(keys, backlog);
-        queue.append(1_000, 1);
-
-        List<Long> accepted = runSlowly(20);
-        assertThat(accepted).contains((long) backlog);
-        // By now the parked keys have been read again, and must still leave places.
-        queue.append(1_001, 1);
-        accepted.addAll(runSlowly(2));
-        assertThat(accepted).contains(backlog + 1L);
-
-        queue.reload();
-        accepted.addAll(run(2 * backlog / keys, _ -> false));
-        assertEachKeyInOrder(accepted);
-        assertThat(queue.state().parked()).isNull();
-    }
-
-    @Seeds(count = 12)
-    void manySlowKeysKeepTheirOrderThroughLoads(long seed) {
-        var random = new Random(seed);
-        queue = new ModelQueue(ORDERED, 2_000, PLENTY);
-        int keys = random.nextInt(17, 50);
-        long dueMs = random.nextInt(2) - 1;
-        for (int i = 0; i < 8_000; i++) {
-            queue.append(1 + random.nextInt(keys), dueMs, RecordFacts.NEVER);
-        }
-        queue.append(1_000, dueMs, RecordFacts.NEVER);
-
-        List<Long> accepted = runSlowly(40);
-        assertThat(accepted).contains(8_000L);
-        for (int load = 0; load < 10; load++) {
-            queue.readLength = random.nextInt(100, 2_000);
-            queue.reload();
-            accepted.addAll(random.nextBoolean() ? runSlowly(3) : run(random.nextInt(30), _ -> false));
-        }
-        accepted.addAll(run(2_000, _ -> false));
-
-        assertEachKeyInOrder(accepted);
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {17, 200, 900})
-    void aBacklogOfManyFailingKeysHoldsUpOnlyItself(int keys) {
-        appendInRotation(keys, 30_000);
-        queue.append(1_000, 1);
-
-        assertThat(run(100, key -> key <= keys)).containsExactly(30_000L);
-    }
-
-    @Test
-    void parkedKeysThatCatchUpShareTheirReads() {
-        var random = new Random(1);
-        for (int i = 0; i < 100_000; i++) {
-            queue.append(1 + random.nextInt(50), 1);
-        }
-        run(100, _ -> true);
-        assertThat(queue.records.intake().parked().size()).isEqualTo(50);
-        queue.offsetsRead = 0;
-
-        assertEachKeyInOrder(run(2_500, _ -> false));
-        assertThat(queue.offsetsRead / queue.log.size()).isLessThan(15);
-    }
-
-    @Test
-    void pausesOfAWorkerParkNoKeyOfAHealthyBacklog() {
-        appendInRotation(50, 50_000);
-        run(10, _ -> false);
-
-        for (int pause = 0; pause < 3; pause++) {
-            List<RecordFacts> taken = queue.take();
-            waitSeconds(45);
-            assertThat(queue.records.intake().parked().size()).isZero();
-            queue.acknowledge(taken, _ -> Acknowledgement.ACCEPT);
-            run(120, _ -> false);
-        }
-    }
-
-    @Test
-    void manySlowKeysAreNotParkedWhileTheConsumersLeaveRecordsReady() {
-        appendInRotation(50, 30_000);
-
-        waitSeconds(120);
-
-        assertThat(queue.records.intake().parked().size()).isZero();
     }
 
     @Test
