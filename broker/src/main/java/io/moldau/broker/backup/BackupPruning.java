@@ -151,7 +151,8 @@ public record BackupPruning(BackupStore store, String source, int maxObjects) {
     private String retentionWarning(Retention other) {
         return "expired cuts stay, because this source was pruned with --keep-days " + other.days() + " at "
                 + Instant.ofEpochMilli(other.usedMs()) + ". If this cluster is a copy, give it its own"
-                + " moldau.backup.url. To shorten the retention of those cuts, prune once with --source " + source
+                + " moldau.backup.url. That retention ends a week after its last use, or by one prune with --source "
+                + source
                 + ".";
     }
 

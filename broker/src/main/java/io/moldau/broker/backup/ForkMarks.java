@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /// The cuts of a source that a later backup has found to be from another history than its own. Only a cluster's
 /// metadata shows that for certain, and neither a prune nor a restore has it. Each mark is an empty object below
@@ -26,16 +27,23 @@ public record ForkMarks(BackupStore store, String source) {
         return read().stream().filter(mark -> stored.contains(mark.cut())).toList();
     }
 
-    /// A mark is written after the cut that it names, so the marks are listed first.
-    public void deleteUnused() throws StoreException {
-        List<Mark> marks = read();
-        if (!marks.isEmpty()) {
-            Set<CutName> stored = new HashSet<>(store.names(BackupStore.CUTS, source + "/"));
+    /// A failure is only a warning, because an unused mark has no effect.
+    public void deleteUnused(Consumer<String> warnings) {
+        try {
+            // A mark is written after the cut that it names, so the marks are listed first.
+            List<Mark> marks = read();
+            Set<CutName> stored =
+                    marks.isEmpty() ? Set.of() : new HashSet<>(store.names(BackupStore.CUTS, source + "/"));
             List<String> unused = marks.stream()
                     .filter(mark -> !stored.contains(mark.cut()))
                     .map(mark -> AREA + mark.cut().path())
                     .toList();
-            store.objects().delete(unused);
+            if (!unused.isEmpty()) {
+                store.objects().delete(unused);
+            }
+        } catch (StoreException e) {
+            warnings.accept("unused objects stay below '" + AREA + "'. Allow this command to delete them. Cause: "
+                    + e.getMessage());
         }
     }
 

@@ -10,50 +10,63 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /// The retentions with which a source is pruned. A snapshot copy of a cluster can look exactly like its restarted
-/// original, so its prune must keep what the original's would. Each prune rewrites the empty object
-/// `keep-days/SOURCE/DAYS`. Every method blocks.
+/// original, so its prune must keep what the original's would. Each prune that does not name its source
+/// rewrites the empty object `keep-days/SOURCE/DAYS`. Every method blocks.
 public record PruneRetentions(ObjectStore objects, String source) {
     private static final String AREA = "keep-days/";
 
     /// @param usedMs the time of the last prune with it, by the store's clock
     record Retention(int days, long usedMs) {
 
-        /// It applies to the cuts of a further week, so that it lasts until the next run of its job. Later cuts are
-        /// free of it, or a retention could never be shortened.
-        ///
+        /// It lasts until the next run of its job, and no longer: one mistyped prune must not stop all others.
+        boolean isInUse(long nowMs) {
+            return usedMs > nowMs - CutHistories.RECENT_MS;
+        }
+
         /// @param cuts all of the source, newest first
         Set<CutName> needs(List<CutName> cuts, long nowMs) {
-            long sinceMs = nowMs - TimeUnit.DAYS.toMillis(days);
-            long untilMs = usedMs + CutHistories.RECENT_MS;
-            if (sinceMs > untilMs) {
+            if (!isInUse(nowMs)) {
                 return Set.of();
             }
             Set<CutName> needed = new HashSet<>(cuts);
-            BackupPruning.expired(cuts, sinceMs).forEach(needed::remove);
-            needed.removeIf(cut -> cut.timeMs() > untilMs);
+            BackupPruning.expired(cuts, nowMs - TimeUnit.DAYS.toMillis(days)).forEach(needed::remove);
             return needed;
         }
     }
 
-    /// A failure is only a warning, because a prune must be able to free space in a full store.
-    public void record(int days, Consumer<String> warnings) {
+    /// Also deletes the records that are no longer in use, since copying the store would renew them. A failure is only
+    /// a
+    /// warning, because a prune must be able to free space in a full store.
+    public void record(int days, long nowMs, Consumer<String> warnings) {
         try {
             objects.put(prefix() + days, new byte[0]);
+            delete(other -> other.days() != days && !other.isInUse(nowMs));
         } catch (StoreException e) {
             warnings.accept("cannot record --keep-days in the store, so the prune of a copy of this cluster may delete"
-                    + " cuts earlier. Allow this command to write below '" + AREA + "'. Cause: " + e.getMessage());
+                    + " cuts earlier. Allow this command to write and delete below '" + AREA + "'. Cause: "
+                    + e.getMessage());
         }
     }
 
-    /// For a prune that names its source: the operator has chosen this retention for all cuts.
-    public void replaceWith(int days, Consumer<String> warnings) throws StoreException {
-        record(days, warnings);
-        for (Retention other : read()) {
-            if (other.days() != days) {
-                objects.delete(List.of(prefix() + other.days()));
-            }
+    /// For a prune that names its source: the operator has chosen this retention for all cuts. It is not recorded,
+    /// because such a prune is not the schedule.
+    public void shortenTo(int days, Consumer<String> warnings) {
+        try {
+            delete(other -> other.days() > days);
+        } catch (StoreException e) {
+            warnings.accept("a longer --keep-days stays recorded for up to a week. Allow this command to delete below '"
+                    + AREA + "'. Cause: " + e.getMessage());
+        }
+    }
+
+    private void delete(Predicate<Retention> which) throws StoreException {
+        List<String> keys =
+                read().stream().filter(which).map(it -> prefix() + it.days()).toList();
+        if (!keys.isEmpty()) {
+            objects.delete(keys);
         }
     }
 

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /// The cuts that compete with a source's newest one for a restore, because they end a history that it does not
@@ -18,11 +19,18 @@ public record RivalCuts(CutName newest, List<CutName> others) {
 
     private static final int MAX_NAMED = MAX_COMPARISONS;
 
+    /// A history that has been the only one for so long is the one that continues. Without this limit, one rollback
+    /// would make every later restore fail.
+    private static final long MARK_MS = TimeUnit.DAYS.toMillis(30);
+
     /// Blocks.
     ///
     /// @param cuts of one source, newest first; not empty
     public static RivalCuts among(BackupStore store, List<CutName> cuts) throws StoreException {
-        var others = new ArrayList<>(new CutHistories(cuts, marks(store, cuts)).otherEnds());
+        List<ForkMarks.Mark> marks = marks(store, cuts).stream()
+                .filter(mark -> mark.writtenMs() > cuts.getFirst().timeMs() - MARK_MS)
+                .toList();
+        var others = new ArrayList<>(new CutHistories(cuts, marks).otherEnds());
         // An old overlap stays in the store, and must not hide a later rollback.
         for (CutName forked : beforeForks(store, cuts)) {
             if (!forked.sharesActivation(cuts.getFirst()) && others.stream().noneMatch(forked::sharesActivation)) {

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -65,6 +66,14 @@ class ForkMarksTest {
     }
 
     @Test
+    void aRestoreNeedsNoChoiceAMonthAfterTheFork() throws Exception {
+        write("aa|" + "b".repeat(31));
+
+        assertThat(RivalCuts.of(store, written.get(31), store.cuts()).others()).containsExactly(written.get(1));
+        assertThat(RivalCuts.of(store, written.get(32), store.cuts()).others()).isEmpty();
+    }
+
+    @Test
     void aHistoryEndsWithACutThatWasStoredWhileTheOtherBackupRan() throws Exception {
         write("aaab");
         marks.add(written.get(1));
@@ -78,12 +87,12 @@ class ForkMarksTest {
         var pruning = new BackupPruning(store, SOURCE);
 
         pruning.prune(written.get(1).timeMs(), nowMs);
-        marks.deleteUnused();
+        marks.deleteUnused(Assertions::fail);
         assertThat(RivalCuts.among(store, store.cuts()).others()).containsExactly(written.get(1));
 
         pruning.prune(written.get(2).timeMs(), nowMs);
         assertThat(RivalCuts.among(store, store.cuts()).others()).isEmpty();
-        marks.deleteUnused();
+        marks.deleteUnused(Assertions::fail);
         assertThat(objects.keys()).allMatch(key -> key.startsWith(BackupStore.CUTS));
     }
 

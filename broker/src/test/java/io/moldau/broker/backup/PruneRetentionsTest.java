@@ -46,20 +46,47 @@ class PruneRetentionsTest {
     }
 
     @Test
-    void aShorterRetentionAppliesOnlyToLaterCuts() throws Exception {
-        runUntil(60, 2);
-        assertThat(days()).containsAll(range(30, 47)).containsAll(range(58, 60)).hasSize(21);
+    void aShorterRetentionAppliesAfterAWeek() throws Exception {
+        runUntil(46, 2);
+        assertThat(days()).isEqualTo(range(16, 46));
 
-        runUntil(77, 2);
         warnings.clear();
-        runUntil(78, 2);
-        assertThat(days()).isEqualTo(range(76, 78));
+        runUntil(47, 2);
+        assertThat(days()).isEqualTo(range(45, 47));
         assertThat(warnings).isEmpty();
+        assertThat(objects.keys()).contains("keep-days/source/2").doesNotContain("keep-days/source/30");
+    }
+
+    @Test
+    void oneMistypedRetentionDelaysTheJobForAWeekOnly() throws Exception {
+        prune(36_500);
+
+        runUntil(47, 30);
+
+        assertThat(days()).isEqualTo(range(17, 47));
+    }
+
+    @Test
+    void aLongerRetentionOfAPruneThatNamesItsSourceChangesNothing() {
+        retentions.shortenTo(36_500, warnings::add);
+
+        assertThat(objects.keys())
+                .filteredOn(key -> key.startsWith("keep-days/"))
+                .containsExactly("keep-days/source/30");
+    }
+
+    @Test
+    void aStoreThatRefusesDeletionsCausesOnlyAWarning() {
+        objects.setRefusesDeletions(true);
+
+        retentions.shortenTo(2, warnings::add);
+
+        assertThat(warnings).singleElement().asString().contains("stays recorded");
     }
 
     @Test
     void aPruneThatNamesItsSourceShortensTheRetentionAtOnce() throws Exception {
-        retentions.replaceWith(2, warnings::add);
+        retentions.shortenTo(2, warnings::add);
 
         runUntil(41, 2);
 
@@ -71,7 +98,7 @@ class PruneRetentionsTest {
     void aStoreThatRefusesTheRecordCausesOnlyAWarning() {
         objects.setDown(true);
 
-        retentions.record(30, warnings::add);
+        retentions.record(30, nowMs, warnings::add);
 
         assertThat(warnings).singleElement().asString().contains("cannot record --keep-days");
     }
@@ -87,7 +114,7 @@ class PruneRetentionsTest {
     }
 
     private void prune(int keepDays) throws StoreException {
-        retentions.record(keepDays, warnings::add);
+        retentions.record(keepDays, nowMs, warnings::add);
         new BackupPruning(store, SOURCE).pruneKeepingDiverged(nowMs - keepDays * DAY_MS, nowMs, warnings::add);
     }
 

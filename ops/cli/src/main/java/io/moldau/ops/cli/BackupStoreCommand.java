@@ -364,13 +364,13 @@ abstract class BackupStoreCommand implements Callable<Integer> {
             var retentions = new PruneRetentions(store.objects(), chosen);
             BackupPruning.Result result;
             if (source.isEmpty()) {
-                retentions.record(days, this::warn);
+                retentions.record(days, nowMs, this::warn);
                 result = pruning.pruneKeepingDiverged(sinceMs, nowMs, this::warn);
             } else {
                 result = pruning.prune(sinceMs, nowMs);
-                retentions.replaceWith(days, this::warn);
+                retentions.shortenTo(days, this::warn);
             }
-            new ForkMarks(store, chosen).deleteUnused();
+            new ForkMarks(store, chosen).deleteUnused(this::warn);
             return result;
         }
 
