@@ -215,6 +215,31 @@ class RestoredTierTest {
     }
 
     @Test
+    void aFollowerOfAnotherHistoryCatchesUpIfTheLeaderHasItsOffsetsOnlyInTheTier() throws Exception {
+        cluster = cluster(600_000, 1, 2).start();
+        try (Admin admin = admin()) {
+            admin.createTopics(List.of(new NewTopic("orders", Map.of(0, List.of(1, 2)))
+                            .configs(tiered("orders").configs())))
+                    .all()
+                    .get();
+        }
+        send(ORDERS);
+        cluster.stop(2);
+        writeToTier(ORDERS);
+        cluster.stop(1);
+        RunMarks.invalidate(new NioLogStorage(), data.resolve("node-1"));
+
+        cluster.start();
+
+        Await.until(
+                "both replicas are in sync",
+                WAIT,
+                () -> orders(1).leaderEpoch() > 65_000 && orders(1).isr().size() == 2);
+        cluster.stop(1);
+        assertThat(keys()).isEqualTo(keysFrom(0));
+    }
+
+    @Test
     void anEmptyPartitionOfARecoveredClusterFailsOverWithoutTheStore() throws Exception {
         cluster = cluster(600_000, 1, 2);
         cluster.start();

@@ -12,7 +12,7 @@ record CommonPrefix(long agreedBelow, long differsAt, long next, long provenBelo
     enum Result {
         SAME,
         DIFFERENT,
-        /// The leader has deleted the offset. Only a later batch can show that the logs agreed there.
+        /// The leader's segments lack the offset. Only a later batch can show that the logs agreed there.
         DELETED
     }
 

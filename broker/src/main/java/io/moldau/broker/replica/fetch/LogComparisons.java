@@ -162,6 +162,7 @@ final class LogComparisons implements AutoCloseable {
                         : CommonPrefix.Result.DIFFERENT;
             case OFFSET_OUT_OF_RANGE ->
                 offset < data.logStartOffset() ? CommonPrefix.Result.DELETED : CommonPrefix.Result.DIFFERENT;
+            case OFFSET_MOVED_TO_TIERED_STORAGE -> CommonPrefix.Result.DELETED;
             default -> throw new ApiException(error);
         };
     }
