@@ -39,9 +39,14 @@ public record FollowerBrokers(Supplier<MetadataImage> image) implements LeaderSt
     /// One whose disk is full may never get on, and every write with acks=all would wait for it.
     private record Followers(FollowerBrokers brokers, TopicPartition partition) implements LeaderState.Eligibility {
 
+        /// After a disk was replaced, the controller also waits for the replica's new directory.
         @Override
         public boolean isEligible(int brokerId, long brokerEpoch) {
-            return brokers.isEligible(brokerId, brokerEpoch);
+            MetadataImage now = brokers.image().get();
+            PartitionRegistration registration = now.topics().partition(partition);
+            return brokers.isEligible(brokerId, brokerEpoch)
+                    && (registration == null
+                            || now.cluster().hasOnlineDirectory(brokerId, registration.directory(brokerId)));
         }
 
         @Override

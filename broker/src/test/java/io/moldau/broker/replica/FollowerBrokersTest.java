@@ -17,6 +17,32 @@ import org.junit.jupiter.api.Test;
 
 class FollowerBrokersTest {
 
+    /// The controller would refuse it, and each refusal costs a write of the metadata.
+    @Test
+    void aFollowerIsNotEligibleUntilItsReplicaIsAssignedToOneOfItsDirectories() {
+        var id = MetadataRecords.id(new Uuid(70, 70));
+        var replacedDisk = new Uuid(99, 99);
+        MetadataImage image = TestImages.apply(
+                TestImages.withBrokers(3),
+                List.of(
+                        MetadataRecords.of(TopicRecord.newBuilder()
+                                .setName("t")
+                                .setTopicId(id)
+                                .build()),
+                        MetadataRecords.of(PartitionRecord.newBuilder()
+                                .setTopicId(id)
+                                .addAllReplicas(List.of(0, 1, 2))
+                                .addIsr(0)
+                                .addAllDirectories(
+                                        MetadataRecords.ids(List.of(new Uuid(60, 0), replacedDisk, new Uuid(60, 2))))
+                                .build())));
+
+        LeaderState.Eligibility followers = new FollowerBrokers(() -> image).of(new TopicPartition("t", 0));
+
+        assertThat(followers.isEligible(1, 101)).isFalse();
+        assertThat(followers.isEligible(2, 102)).isTrue();
+    }
+
     /// Its log cannot be read for a report, so an election would wait for it as long as it hangs.
     @Test
     void aFollowerWhoseDirectoryHangsIsListedAsAbsent() {
