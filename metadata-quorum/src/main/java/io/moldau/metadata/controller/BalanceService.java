@@ -32,8 +32,13 @@ final class BalanceService {
     private @Nullable Balancer balancer;
 
     BalanceService(
-            ControllerSettings settings, OperationQueue queue, EventLoop loop, Time time, ControllerMetrics metrics) {
-        this.factory = () -> new Balancer(settings, queue, loop, time, metrics);
+            ControllerSettings settings,
+            OperationQueue queue,
+            EventLoop loop,
+            Time time,
+            ControllerMetrics metrics,
+            BrokerLiveness liveness) {
+        this.factory = () -> new Balancer(settings, queue, loop, time, metrics, liveness);
         this.loop = loop;
     }
 

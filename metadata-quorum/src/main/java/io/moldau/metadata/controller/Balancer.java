@@ -56,6 +56,7 @@ final class Balancer {
     private final Time time;
     private final long originNanos;
     private final ControllerMetrics metrics;
+    private final CancellationWaits cancellations;
 
     private final LoadReports reports = new LoadReports();
     private final Settling settling = new Settling();
@@ -83,7 +84,13 @@ final class Balancer {
     private long quietFromMs;
 
     Balancer(
-            ControllerSettings controller, OperationQueue queue, EventLoop loop, Time time, ControllerMetrics metrics) {
+            ControllerSettings controller,
+            OperationQueue queue,
+            EventLoop loop,
+            Time time,
+            ControllerMetrics metrics,
+            BrokerLiveness liveness) {
+        this.cancellations = new CancellationWaits(liveness, queue);
         this.controller = controller;
         this.queue = queue;
         this.loop = loop;
@@ -184,7 +191,7 @@ final class Balancer {
         }
         var work = new ApplyMoves.Work(
                 planning || plan.size() == 0 ? List.of() : plan.take(balances, running.admission(image, reports)),
-                review.cancel().keySet(),
+                cancellations.take(review.cancel().keySet()),
                 controller.balance().enabled() ? review.completed() : List.of(),
                 slowBrokers.changes(image.cluster(), settings.modeOrAdvise()),
                 Set.copyOf(recovered));

@@ -136,6 +136,7 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
         this.loop = loop;
         this.queue =
                 new OperationQueue(nodeId, quorum, loop, time, metrics, faults, FormatLevels.CURRENT, this::deactivate);
+        var liveness = new BrokerLiveness(nodeId, settings, queue, quorum, loop, time, metrics, probe, hazards);
         this.parts = new ControllerParts(
                 nodeId,
                 settings,
@@ -150,8 +151,8 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
                         settings.mutationQuota().samples(),
                         settings.mutationQuota().sampleSeconds()),
                 new ReplicaReports(),
-                new BalanceService(settings, queue, loop, time, metrics),
-                new BrokerLiveness(nodeId, settings, queue, quorum, loop, time, metrics, probe, hazards));
+                new BalanceService(settings, queue, loop, time, metrics, liveness),
+                liveness);
         this.operations = new ControllerOperations(parts);
         this.tasks = new ControllerTasks(parts, queue);
         quorum.applied().watch(parts.liveness()::onApplied);

@@ -173,6 +173,20 @@ class BalancerSimulationTest {
         assertThat(cluster.status().getCancelledCount()).isEqualTo(2);
     }
 
+    /// The targets would delete what may be the last copy of some records.
+    @Test
+    void noMoveIsCancelledWhileItsLeaderIsDeadButNotYetFenced() {
+        BalancedCluster cluster = draining();
+        cluster.broker(0).up = false;
+
+        cluster.change(0, UNDRAIN);
+        cluster.run(60);
+        assertThat(cluster.count(PartitionRegistration::isReassigning)).isEqualTo(2);
+
+        cluster.broker(0).up = true;
+        cluster.runUntil("cancelled", 15, () -> cluster.count(PartitionRegistration::isReassigning) == 0);
+    }
+
     @Test
     void theThrottleFollowsProduceLatencyAndStaysAboveTheInflow() {
         BalancedCluster cluster = draining();
