@@ -133,8 +133,7 @@ final class QueueIntake {
     int scanBudget() {
         int room = room(scanLimit());
         boolean worthIt = window.readyCount() == 0 || (window.readyCount() < READ_AHEAD && room >= MIN_UNFINISHED);
-        if (settings.keyOrder() && delays != null && (delays.isReopening() || delays.earliestDueMs() <= turnMs)) {
-            // A record could pass a due one with its key that is not in the window yet.
+        if (awaitsDueRecords()) {
             return 0;
         }
         if (idle && room > 0) {
@@ -142,6 +141,11 @@ final class QueueIntake {
             room = Math.max(room, MIN_UNFINISHED);
         }
         return worthIt || (restoresOrder() && room > 0) ? Math.clamp(room, 0, MAX_SCAN) : 0;
+    }
+
+    /// Whether a record could pass a due one with its key that is not in the window yet.
+    private boolean awaitsDueRecords() {
+        return settings.keyOrder() && delays != null && (delays.isReopening() || delays.earliestDueMs() <= turnMs);
     }
 
     /// Counts the [#scanBudget] as used until [#endScan], so that queues which read at the same time do not all plan
@@ -175,13 +179,12 @@ final class QueueIntake {
         if (idle || window.readyCount() > 0 || !(unread || due) || window.countFailing() * 10 < window.size() * 9) {
             return null;
         }
-        return window.size() >= (unread ? scanLimit() : MAX_UNFINISHED)
-                ? WindowStall.Limit.RECORDS
-                : WindowStall.Limit.MEMORY;
+        int limit = unread ? scanLimit() : MAX_UNFINISHED;
+        return window.size() >= limit - placesForParked(limit) ? WindowStall.Limit.RECORDS : WindowStall.Limit.MEMORY;
     }
 
     private boolean keepsOutUnread(long readableEnd) {
-        return (position < readableEnd || parkedRead() != null) && room(scanLimit()) <= 0;
+        return (position < readableEnd && room(scanLimit()) <= 0) || (parkedRead() != null && roomForParked() <= 0);
     }
 
     private boolean keepsOutDue(long nowMs) {
@@ -193,14 +196,33 @@ final class QueueIntake {
         return settings.keyOrder() && delays != null && position < delays.storedEnd();
     }
 
+    /// For records that are new or due.
+    private int room(int most) {
+        int places = places(most);
+        return places - placesForParked(places) - window.size();
+    }
+
+    /// Only parked keys may fill these. Otherwise later records would take each place that they free, and those of
+    /// failing jobs would never return.
+    private int placesForParked(int places) {
+        return parked.isEmpty() || idle ? 0 : Math.min(ParkedKeys.ENOUGH_RECORDS, places / 8);
+    }
+
+    /// They take the places for due records only if those have filled the rest.
+    private int roomForParked() {
+        int places = places(MAX_UNFINISHED);
+        int beyondDue = window.size() >= places - placesForParked(places) ? places : 0;
+        return Math.max(places(scanLimit()), beyondDue) - window.size();
+    }
+
     /// Idle queues read ahead within a quarter of the node's share, and others within three quarters. The rest, and
     /// then the reserve, is for those whose members would otherwise get nothing.
-    private int room(int most) {
+    private int places(int most) {
         long capacity = Math.max(minUnfinished(), memory.capacityWithin(idle && !expiring ? 1 : 3) - parked.size());
         if (!idle && window.readyCount() == 0) {
             capacity = Math.max(capacity, Math.min(window.size() + MIN_UNFINISHED, memory.capacity() - parked.size()));
         }
-        return (int) (Math.min(most, capacity) - window.size());
+        return (int) Math.min(most, capacity);
     }
 
     private int minUnfinished() {
@@ -424,7 +446,9 @@ final class QueueIntake {
     @Nullable
     Span resumption() {
         Span span = parkedRead();
-        return span != null && scanBudget() > 0 ? span : null;
+        // While consumers have other records, a scan should bring more than a few.
+        int least = window.readyCount() == 0 ? 1 : Math.max(1, placesForParked(places(scanLimit())) / 2);
+        return span != null && !awaitsDueRecords() && roomForParked() >= least ? span : null;
     }
 
     void resumed(RecordFacts.Scan scan, Now now) {
@@ -433,7 +457,7 @@ final class QueueIntake {
         }
         parked.resume(scan, read -> {
             RecordFacts record = inOrder(read);
-            if (!hasItsTurn(record, now) || room(scanLimit()) <= 0) {
+            if (!hasItsTurn(record, now) || roomForParked() <= 0) {
                 return false;
             }
             place(record, 0, now);

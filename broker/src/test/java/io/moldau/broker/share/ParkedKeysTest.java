@@ -90,6 +90,24 @@ class ParkedKeysTest {
                 .isNull();
     }
 
+    @ParameterizedTest
+    @CsvSource({"100000, -1", "100000, 30000", "0, -1", "0, 30000"})
+    void aParkedKeyThatRecoversIsNotStoppedByLaterFailingJobs(long windowRecords, long dueMs) {
+        queue = new ModelQueue(ORDERED, windowRecords, PLENTY);
+        queue.append(1, 11_000);
+        queue.append(2, 1);
+        assertThat(run(300, key -> key == 1)).containsExactly(11_000L);
+        for (int key = 3; key < 12_000; key++) {
+            queue.append(key, dueMs, RecordFacts.NEVER);
+        }
+        queue.settings = new QueueSettings(
+                true, new QueueSettings.Backoff(60_000, 60_000, 1, 0), 0, false, true, HeaderFilter.ALL);
+        queue.reload();
+        assertThat(run(200, _ -> true)).isEmpty();
+
+        assertThat(run(900, key -> key != 1)).startsWith(offsets(0, 200).toArray(Long[]::new));
+    }
+
     @Test
     void aHealthyBacklogIsNotParked() {
         queue.append(1, 20_000);
