@@ -121,12 +121,12 @@ public record BackupPruning(BackupStore store, String source, int maxObjects) {
         var old = new ArrayList<>(expired(cuts, sinceMs));
         if (warnings != null) {
             List<CutName> shared =
-                    new CutHistories(cuts, new ForkMarks(store, source).of(cuts)).kept(old, sinceMs, nowMs);
+                    new CutHistories(cuts, new ForkMarks(store, source).of(cuts, warnings)).kept(old, sinceMs, nowMs);
             if (!shared.isEmpty()) {
                 warnings.accept(sharedSourceWarning(shared.size()));
             }
             old.removeAll(new HashSet<>(shared));
-            for (Retention other : new PruneRetentions(store.objects(), source).read()) {
+            for (Retention other : new PruneRetentions(store.objects(), source).read(warnings)) {
                 if (old.removeAll(other.needs(cuts, nowMs))) {
                     warnings.accept(retentionWarning(other));
                 }

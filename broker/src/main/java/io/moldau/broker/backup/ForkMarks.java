@@ -22,16 +22,18 @@ public record ForkMarks(BackupStore store, String source) {
     }
 
     /// The marks of these cuts, newest cut first.
-    List<Mark> of(List<CutName> cuts) throws StoreException {
+    List<Mark> of(List<CutName> cuts, Consumer<String> warnings) throws StoreException {
         Set<CutName> stored = new HashSet<>(cuts);
-        return read().stream().filter(mark -> stored.contains(mark.cut())).toList();
+        return read(warnings).stream()
+                .filter(mark -> stored.contains(mark.cut()))
+                .toList();
     }
 
     /// A failure is only a warning, because an unused mark has no effect.
     public void deleteUnused(Consumer<String> warnings) {
         try {
             // A mark is written after the cut that it names, so the marks are listed first.
-            List<Mark> marks = read();
+            List<Mark> marks = read(_ -> {});
             Set<CutName> stored =
                     marks.isEmpty() ? Set.of() : new HashSet<>(store.names(BackupStore.CUTS, source + "/"));
             List<String> unused = marks.stream()
@@ -48,7 +50,7 @@ public record ForkMarks(BackupStore store, String source) {
     }
 
     /// Empty if a bucket policy does not allow the prefix, which must not prevent a restore.
-    private List<Mark> read() throws StoreException {
+    private List<Mark> read(Consumer<String> warnings) throws StoreException {
         var marks = new ArrayList<Mark>();
         try {
             store.objects().forEach(AREA + source + "/", entry -> {
@@ -60,6 +62,8 @@ public record ForkMarks(BackupStore store, String source) {
             if (e.kind() != Kind.DENIED) {
                 throw e;
             }
+            warnings.accept("cannot list '" + AREA + "', so the cuts of a copy of the cluster may be taken for the"
+                    + " original's. Allow these credentials to list that prefix. Cause: " + e.getMessage());
         }
         return marks;
     }

@@ -63,15 +63,18 @@ public record PruneRetentions(ObjectStore objects, String source) {
     }
 
     private void delete(Predicate<Retention> which) throws StoreException {
-        List<String> keys =
-                read().stream().filter(which).map(it -> prefix() + it.days()).toList();
+        // The prune reports a denied listing where it matters.
+        List<String> keys = read(_ -> {}).stream()
+                .filter(which)
+                .map(it -> prefix() + it.days())
+                .toList();
         if (!keys.isEmpty()) {
             objects.delete(keys);
         }
     }
 
-    /// Longest first. Empty if a bucket policy does not allow the prefix, which [#record] reports.
-    List<Retention> read() throws StoreException {
+    /// Longest first. Empty if a bucket policy does not allow the prefix, which must not stop all prunes.
+    List<Retention> read(Consumer<String> warnings) throws StoreException {
         var retentions = new ArrayList<Retention>();
         try {
             objects.forEach(prefix(), entry -> {
@@ -84,6 +87,9 @@ public record PruneRetentions(ObjectStore objects, String source) {
             if (e.kind() != Kind.DENIED) {
                 throw e;
             }
+            warnings.accept(
+                    "cannot list '" + AREA + "', so this prune ignores a longer --keep-days of the original, if this"
+                            + " cluster is a copy. Allow this command to list that prefix. Cause: " + e.getMessage());
         }
         retentions.sort(Comparator.comparingInt(Retention::days).reversed());
         return retentions;

@@ -7,6 +7,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The cuts that compete with a source's newest one for a restore, because they end a history that it does not
 /// continue. Nothing in the store shows which is the original's, so only the operator can choose.
@@ -14,6 +16,8 @@ import java.util.stream.Collectors;
 /// @param others the ends of other histories, and then those of earlier activations, each newest first; empty if the
 ///     source has one history
 public record RivalCuts(CutName newest, List<CutName> others) {
+    private static final Logger LOG = LoggerFactory.getLogger(RivalCuts.class);
+
     /// Each reads two cuts.
     private static final int MAX_COMPARISONS = 8;
 
@@ -92,7 +96,7 @@ public record RivalCuts(CutName newest, List<CutName> others) {
     }
 
     private static List<ForkMarks.Mark> marks(BackupStore store, List<CutName> cuts) throws StoreException {
-        return new ForkMarks(store, cuts.getFirst().source()).of(cuts);
+        return new ForkMarks(store, cuts.getFirst().source()).of(cuts, warning -> LOG.warn("{}", warning));
     }
 
     private boolean involves(CutName cut) {
