@@ -11,13 +11,16 @@ import io.moldau.broker.coordinator.transaction.TransactionsTopic;
 import io.moldau.broker.coordinator.transaction.generated.TransactionLogValue;
 import io.moldau.broker.replica.Partition;
 import io.moldau.common.TopicPartition;
+import io.moldau.log.dir.TrashNames;
 import io.moldau.log.store.SimulatedStore;
 import io.moldau.log.store.StoreException;
 import io.moldau.metadata.message.SavedChain;
 import io.moldau.metadata.message.SavedCut;
 import io.moldau.metadata.record.Id;
+import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.wire.record.DecompressionLimits;
 import io.moldau.wire.record.RecordBatch;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -28,7 +31,6 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /// Continuous backups to a faulty store, with prunes beside them. Every cut is read back and checked.
 final class Backups {
@@ -46,6 +48,9 @@ final class Backups {
     private final SplittableRandom random;
     private final Set<CutName> checked = new HashSet<>();
 
+    /// By topic, for the cut that is being checked.
+    private final Map<String, String> trashNames = new HashMap<>();
+
     /// When each high watermark of each partition was first seen.
     private final Map<TopicPartition, TreeMap<Long, Long>> committedAt = new HashMap<>();
 
@@ -56,7 +61,7 @@ final class Backups {
     }
 
     static boolean isIn(long seed) {
-        return SeedFamily.of(seed) == SeedFamily.BACKUPS;
+        return SeedFamily.BACKUPS.isIn(seed);
     }
 
     void start() {
@@ -120,6 +125,7 @@ final class Backups {
         SavedCut cut = store.read(name);
         Map<Id, String> topics = new HashMap<>();
         cut.getTopicsList().forEach(topic -> topics.put(topic.getId(), topic.getName()));
+        topics.forEach((id, topic) -> trashNames.put(topic, TrashNames.of(MetadataRecords.uuid(id))));
         Map<TopicPartition, List<RecordBatch>> logs = new LinkedHashMap<>();
         var restore = new StaleRestore(cut);
         Set<TopicPartition> aborted = new HashSet<>();
@@ -174,15 +180,16 @@ final class Backups {
     /// @param aborted the partitions in which the restore itself does that
     private void checkTransactions(
             CutName name, Map<TopicPartition, List<RecordBatch>> logs, Set<TopicPartition> aborted) {
-        Map<Long, TransactionLogValue> states = new HashMap<>();
+        Map<ByteBuffer, TransactionLogValue> states = new HashMap<>();
         logs.forEach((partition, batches) -> {
             for (RecordBatch batch :
                     partition.topic().equals(TransactionsTopic.NAME) ? batches : List.<RecordBatch>of()) {
                 for (var record : batch.records(DecompressionLimits.DEFAULT)) {
-                    var decoded =
-                            new TransactionRecordDecoder().decode(Objects.requireNonNull(record.key()), record.value());
+                    ByteBuffer key = Objects.requireNonNull(record.key());
+                    states.remove(key);
+                    var decoded = new TransactionRecordDecoder().decode(key.duplicate(), record.value());
                     if (decoded != null && decoded.value() instanceof TransactionLogValue state) {
-                        states.put(state.producerId(), state);
+                        states.put(key, state);
                     }
                 }
             }
@@ -197,7 +204,9 @@ final class Backups {
                 }
             }
             for (long producer : open) {
-                if (!aborted.contains(partition) && !willEnd(states.get(producer), partition)) {
+                if (!aborted.contains(partition)
+                        && states.values().stream()
+                                .noneMatch(state -> state.producerId() == producer && willEnd(state, partition))) {
                     cluster.fail(
                             "cut " + name.timeMs() + " leaves a transaction of producer " + producer + " open in "
                                     + partition + " for good",
@@ -207,11 +216,13 @@ final class Backups {
         });
     }
 
-    private static boolean willEnd(@Nullable TransactionLogValue state, TopicPartition partition) {
-        return state != null
-                && List.of(ONGOING, PREPARE_COMMIT, PREPARE_ABORT).contains(state.transactionStatus())
+    /// An end that the topic missed in the trash is stored under the topic's name there.
+    private boolean willEnd(TransactionLogValue state, TopicPartition partition) {
+        String inTrash = trashNames.get(partition.topic());
+        return List.of(ONGOING, PREPARE_COMMIT, PREPARE_ABORT).contains(state.transactionStatus())
                 && Objects.requireNonNull(state.transactionPartitions()).stream()
-                        .anyMatch(it -> it.topic().equals(partition.topic())
+                        .anyMatch(it -> (it.topic().equals(partition.topic())
+                                        || it.topic().equals(inTrash))
                                 && it.partitionIds().contains(partition.partition()));
     }
 }

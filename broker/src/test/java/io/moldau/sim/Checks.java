@@ -24,6 +24,7 @@ final class Checks {
     private final CommitChecker commits;
     private final LeaderChecker leaders;
     private final MoveChecker reassignments;
+    private final ChurnChecker churn;
     private final MetadataChecker metadata;
     private final GroupChecker groups;
     private final TransactionChecker transactions;
@@ -40,6 +41,7 @@ final class Checks {
         this.commits = new CommitChecker(cluster, logs);
         this.leaders = new LeaderChecker(cluster, logs, commits);
         this.reassignments = new MoveChecker(cluster, commits);
+        this.churn = new ChurnChecker(cluster);
         this.metadata = new MetadataChecker(cluster);
         this.groups = new GroupChecker(cluster);
         this.transactions = new TransactionChecker(cluster);
@@ -142,6 +144,7 @@ final class Checks {
         if (before != null) {
             Rebalancing.check(cluster, id, before, now);
             reassignments.registered(id, before, now);
+            churn.registered(id, before, now);
             for (int replica : before.replicas()) {
                 if (!now.replicas().contains(replica)) {
                     logs.mirror(replica, id).takenAway();

@@ -2,8 +2,10 @@ package io.moldau.sim;
 
 import io.moldau.common.TopicIdPartition;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// What was committed stays, as it was: an acknowledged record is committed, a consumer sees committed records only,
 /// and of each producer every record once and in order.
@@ -12,6 +14,9 @@ final class CommitChecker {
     private final SimulatedCluster cluster;
     private final LogChecker logs;
     private final Map<TopicIdPartition, History> histories = new HashMap<>();
+    private final Set<Restart> restarts = new HashSet<>();
+
+    private record Restart(TopicIdPartition partition, long producer) {}
 
     CommitChecker(SimulatedCluster cluster, LogChecker logs) {
         this.cluster = cluster;
@@ -42,7 +47,7 @@ final class CommitChecker {
                 int producer = (int) (content >> 32);
                 int sequence = (int) content;
                 int expected = history.nextSequence(producer);
-                if (sequence != expected) {
+                if (sequence != expected && !(sequence < expected && mayRestart(id, producer, mirror.epoch(offset)))) {
                     cluster.fail(
                             "record " + sequence + " of producer " + producer + " is committed in "
                                     + id.topicPartition() + " at " + offset + " where " + expected
@@ -52,6 +57,14 @@ final class CommitChecker {
                 history.sequence(producer, sequence);
             }
         }
+    }
+
+    /// A topic that is in the trash at a quorum recovery counts as renamed, and `undelete.md` states that a retry from
+    /// before a rename is stored twice. Each producer may go back once for that.
+    boolean mayRestart(TopicIdPartition id, long producer, int leaderEpoch) {
+        var registration = cluster.checks().metadata().image().topics().partition(id.topicId(), id.partition());
+        int renamedEpoch = registration == null ? 0 : registration.history().renamedEpoch();
+        return renamedEpoch > 0 && leaderEpoch >= renamedEpoch && restarts.add(new Restart(id, producer));
     }
 
     /// A replica begins to lead: it must have everything that was committed in earlier epochs. It may hear late that it

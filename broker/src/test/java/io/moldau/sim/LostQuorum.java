@@ -43,7 +43,7 @@ final class LostQuorum {
     }
 
     static boolean isIn(long seed) {
-        return SeedFamily.of(seed) == SeedFamily.LOST_QUORUM;
+        return SeedFamily.LOST_QUORUM.isIn(seed);
     }
 
     void start() {

@@ -144,7 +144,14 @@ final class MetadataChecker {
         // The old voters of a recovered quorum are not followed here.
         if (now.offset() < base) {
             noteRemovedReplicas(node, now);
+            if (cluster.tiering() instanceof Tiering tiering) {
+                tiering.committedByOldVoters(now);
+            }
             return;
+        }
+        if (base > 0 && (before == null || before.offset() < base)) {
+            // The old voters may have given it replicas that the recovered quorum does not know.
+            noteRemovedReplicas(node, now);
         }
         if (replaced.stream()
                 .anyMatch(log -> now.offset() < log.size() && now.sameContents(log.get((int) now.offset())))) {
@@ -174,7 +181,7 @@ final class MetadataChecker {
         }
     }
 
-    /// Old voters may complete a reassignment that the recovered quorum begins again.
+    /// The old voters and the recovered quorum each reassign replicas without the other.
     private void noteRemovedReplicas(SimulatedNode node, MetadataImage old) {
         for (TopicImage topic : old.topics().topics()) {
             topic.partitions().forEach((number, partition) -> {

@@ -25,6 +25,9 @@ final class Operator {
 
     static final long FIRST_SEED = 1_000_000;
 
+    /// In seeds with the balancer, drains begin for so long.
+    static final int DRAIN_SECONDS = 20;
+
     /// Retention first runs 30 seconds after a start.
     private static final int SHORT_ABSENCE_SECONDS = 35;
 

@@ -310,8 +310,7 @@ final class QueueChecker {
             if (ends.isEmpty()) {
                 return what + " has ended without an acceptance or its dead letter; it has " + letters;
             }
-            if (cluster.scenario().level() == 0
-                    && letters.size() + (records.confirmedAccepted.get(offset) ? 1 : 0) > 1) {
+            if (keepsLeaders() && letters.size() + (records.confirmedAccepted.get(offset) ? 1 : 0) > 1) {
                 return what + " has ended twice without any fault; it has the dead letters " + letters;
             }
             recordsByEnds.merge(ends, 1L, Long::sum);
@@ -321,6 +320,14 @@ final class QueueChecker {
                         && isCounted(recordsByEnds, Set.of(End.DEAD, End.EXPIRED), figures.dead() + figures.expired())
                 ? null
                 : figures + " does not count each record once; their possible ends are " + recordsByEnds;
+    }
+
+    /// A leader that is replaced between a dead letter and the write of its state leaves that letter to be sent again.
+    private boolean keepsLeaders() {
+        return cluster.scenario().level() == 0
+                && !Rebalancing.isIn(seed)
+                && !Undeletes.isIn(seed)
+                && !LostQuorum.isIn(seed);
     }
 
     /// Whether the count has all records that must have had one of these ends, and none that cannot.

@@ -34,15 +34,14 @@ final class Rebalancing {
     private final long endNanos;
     private int draining = -1;
 
-    Rebalancing(SimulatedCluster cluster) {
+    Rebalancing(SimulatedCluster cluster, int seconds) {
         this.cluster = cluster;
         this.random = cluster.scheduler().split();
-        this.endNanos = cluster.scheduler().now()
-                + TimeUnit.SECONDS.toNanos(cluster.scenario().faultSeconds());
+        this.endNanos = cluster.scheduler().now() + TimeUnit.SECONDS.toNanos(seconds);
     }
 
     static boolean isIn(long seed) {
-        return SeedFamily.of(seed) == SeedFamily.REBALANCING;
+        return SeedFamily.REBALANCING.isIn(seed);
     }
 
     void start() {

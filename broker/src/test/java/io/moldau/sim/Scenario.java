@@ -92,21 +92,20 @@ record Scenario(
 
     static Scenario of(long seed, SplittableRandom random) {
         Scenario drawn = draw(random);
-        while (Rebalancing.isIn(seed) && drawn.brokers() < Rebalancing.BROKERS) {
+        while (!drawn.suits(seed)) {
             drawn = draw(random);
         }
-        while (Tiering.isIn(seed) && drawn.segmentBytes() > 10_000) {
-            drawn = draw(random);
+        if (SeedFamily.AMBUSH.isIn(seed)) {
+            return drawn.forAmbush();
         }
-        while (WorkQueues.isIn(seed)
-                && (drawn.shareConsumers() == 0 || (WorkQueues.filters(seed) && drawn.transactors() > 0))) {
-            drawn = draw(random);
-        }
-        return switch (SeedFamily.of(seed)) {
-            case AMBUSH -> drawn.forAmbush();
-            case OPERATOR -> drawn.forOperator();
-            default -> drawn;
-        };
+        return SeedFamily.OPERATOR.isIn(seed) ? drawn.forOperator() : drawn;
+    }
+
+    /// Whether the cluster has what the seed's features need.
+    private boolean suits(long seed) {
+        return (!Rebalancing.isIn(seed) || brokers >= Rebalancing.BROKERS)
+                && (!Tiering.isIn(seed) || segmentBytes <= 10_000)
+                && (!WorkQueues.isIn(seed) || (shareConsumers > 0 && (!WorkQueues.filters(seed) || transactors == 0)));
     }
 
     private static Scenario draw(SplittableRandom random) {

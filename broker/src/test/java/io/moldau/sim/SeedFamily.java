@@ -1,6 +1,9 @@
 package io.moldau.sim;
 
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
 
 /// The feature or kind of fault that a seed exercises. Each family has a range of small seeds, and from [#FIRST_MIXED]
 /// on they take turns.
@@ -15,15 +18,23 @@ enum SeedFamily {
     TIERING(Tiering.FIRST_SEED, 10_000),
     AMBUSH(Ambush.FIRST_SEED, 500_000),
     LOST_QUORUM(LostQuorum.FIRST_SEED, 100_000),
-    OPERATOR(Operator.FIRST_SEED, Long.MAX_VALUE);
+    OPERATOR(Operator.FIRST_SEED, Long.MAX_VALUE),
+    /// Each seed draws two or more of the others: see [#combination].
+    COMBINED(700_000, 100_000);
 
     static final long FIRST_MIXED = 1_000_000_000_000L;
 
     /// Families choose their variants by the seed modulo 2, 3, 4, 5 or 7, so the length of a round is a larger prime.
-    /// The families at the start get the spare turns.
-    private static final int ROUND = 11;
+    /// [#COMBINED] gets the spare turns.
+    private static final int ROUND = 17;
 
     private static final List<SeedFamily> ALL = List.of(values());
+
+    private static final List<SeedFamily> WITH_NEMESIS =
+            List.of(UNDELETES, BACKUPS, WORK_QUEUES, REBALANCING, SQUEEZE, TIERING, LOST_QUORUM);
+
+    /// The checkers of the others assume that no committed record is lost.
+    private static final List<SeedFamily> WITH_OPERATOR = List.of(REBALANCING, TIERING);
 
     private final long firstSeed;
     private final long seeds;
@@ -35,7 +46,7 @@ enum SeedFamily {
 
     static SeedFamily of(long seed) {
         if (seed >= FIRST_MIXED) {
-            return ALL.get((int) (seed % ROUND) % ALL.size());
+            return ALL.get((int) Math.min(seed % ROUND, COMBINED.ordinal()));
         }
         for (SeedFamily family : ALL.reversed()) {
             if (seed >= family.firstSeed && seed - family.firstSeed < family.seeds) {
@@ -43,6 +54,33 @@ enum SeedFamily {
             }
         }
         return NEMESIS;
+    }
+
+    /// Whether the seed is of this family, or combines it with others.
+    boolean isIn(long seed) {
+        SeedFamily family = of(seed);
+        return family == this || (family == COMBINED && combination(seed).contains(this));
+    }
+
+    /// For people.
+    static String describe(long seed) {
+        return of(seed) == COMBINED ? COMBINED + " " + combination(seed) : of(seed).toString();
+    }
+
+    /// What a seed of [#COMBINED] draws.
+    static Set<SeedFamily> combination(long seed) {
+        var random = new SplittableRandom(~seed);
+        boolean hasOperator = random.nextInt(4) == 0;
+        Set<SeedFamily> drawn = EnumSet.noneOf(SeedFamily.class);
+        while (drawn.size() < 2) {
+            drawn = hasOperator ? EnumSet.of(OPERATOR) : EnumSet.noneOf(SeedFamily.class);
+            for (SeedFamily feature : hasOperator ? WITH_OPERATOR : WITH_NEMESIS) {
+                if (random.nextBoolean()) {
+                    drawn.add(feature);
+                }
+            }
+        }
+        return drawn;
     }
 
     long firstSeed() {

@@ -2,6 +2,7 @@ package io.moldau.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.EnumSet;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -14,6 +15,18 @@ class SeedFamilyTest {
     @EnumSource
     void noOtherRangeHidesAFamily(SeedFamily family) {
         assertThat(LongStream.range(0, 10_000)).allMatch(i -> SeedFamily.of(family.firstSeed() + i) == family);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"UNDELETES", "BACKUPS", "WORK_QUEUES", "REBALANCING", "SQUEEZE", "TIERING", "LOST_QUORUM"})
+    void theCombinedSeedsOfTheLongFormPairEachFeatureWithEveryOther(SeedFamily feature) {
+        long first = SeedFamily.COMBINED.firstSeed();
+        assertThat(LongStream.range(first, first + 200)
+                        .filter(feature::isIn)
+                        .boxed()
+                        .flatMap(seed -> SeedFamily.combination(seed).stream()))
+                .containsAll(EnumSet.complementOf(
+                        EnumSet.of(SeedFamily.NEMESIS, SeedFamily.AMBUSH, SeedFamily.OPERATOR, SeedFamily.COMBINED)));
     }
 
     @ParameterizedTest

@@ -66,7 +66,7 @@ final class SeedRun {
 
     private synchronized void failed(long seed, Throwable failure) {
         String summary = failure.toString().lines().findFirst().orElseThrow() + "\n  replay: " + Replay.command(seed);
-        System.out.println("simulation: FAILED in " + SeedFamily.of(seed) + ": " + summary);
+        System.out.println("simulation: FAILED in " + SeedFamily.describe(seed) + ": " + summary);
         if (failures.isEmpty()) {
             // The events of one failure are hundreds of lines.
             failure.printStackTrace(System.out);

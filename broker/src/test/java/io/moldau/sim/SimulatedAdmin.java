@@ -12,6 +12,8 @@ import io.moldau.metadata.controller.op.ChangeBroker;
 import io.moldau.metadata.controller.op.TrashCalls;
 import io.moldau.metadata.controller.op.TrashPolicy;
 import io.moldau.metadata.image.ConfigResource;
+import io.moldau.metadata.image.BrokerMode;
+import io.moldau.metadata.image.ClusterImage;
 import io.moldau.metadata.message.AlterRecoveryRequest;
 import io.moldau.metadata.message.ChangeBrokerRequest;
 import io.moldau.metadata.message.OperateRequest;
@@ -261,8 +263,11 @@ final class SimulatedAdmin extends SimulatedClient {
                                 "change broker",
                                 process -> Objects.requireNonNull(process.localController())
                                         .call(OperatorCalls.OPERATE, request))
-                        .whenComplete((response, failure) ->
-                                done(task, response == null ? error(failure) : Errors.NONE, Set.of()));
+                        .whenComplete((response, failure) -> done(
+                                task,
+                                response == null ? error(failure) : Errors.NONE,
+                                // An operator's quorum may have lost the broker.
+                                cluster().operator() == null ? Set.of() : Set.of(Errors.BROKER_ID_NOT_REGISTERED)));
             }
             case Task.FinishRecovery() -> {
                 var request = AlterRecoveryRequest.newBuilder().setFinish(true).build();
@@ -370,10 +375,23 @@ final class SimulatedAdmin extends SimulatedClient {
         });
     }
 
+    /// Older metadata can have lost the end of a drain, and two drains leave too few brokers for a topic.
+    private void endSecondDrain() {
+        ClusterImage brokers = cluster().checks().metadata().image().cluster();
+        brokers.brokerMap().keySet().stream()
+                .filter(id -> brokers.mode(id).state() == BrokerMode.State.DRAINING)
+                .sorted()
+                .skip(1)
+                .forEach(id -> tasks.addFirst(new Task.Change(id, ChangeBrokerRequest.Action.UNDRAIN)));
+    }
+
     private void done(Task task, Errors error, Set<Errors> alsoFine) {
         busy = false;
         cluster().log().note(this, "admin", task + " " + error);
-        if (error == Errors.NONE || alsoFine.contains(error)) {
+        boolean waitsForRecovery = task instanceof Task.Purge
+                && error == Errors.INVALID_REQUEST
+                && cluster().checks().metadata().image().isRecoveryUnfinished();
+        if (error == Errors.NONE || alsoFine.contains(error) || waitsForRecovery) {
             tasks.removeFirst();
             next();
             return;
@@ -382,7 +400,7 @@ final class SimulatedAdmin extends SimulatedClient {
             case NOT_CONTROLLER, NETWORK_EXCEPTION, REQUEST_TIMED_OUT, BROKER_NOT_AVAILABLE ->
                 controller = (controller + 1) % cluster().scenario().controllers();
             // Too few brokers are there at the moment.
-            case INVALID_REPLICATION_FACTOR -> {}
+            case INVALID_REPLICATION_FACTOR -> endSecondDrain();
             default -> cluster().fail(task + " was answered " + error, null);
         }
         later(50 + random().nextInt(200), "admin", this::next);

@@ -1,6 +1,7 @@
 package io.moldau.sim;
 
 import io.moldau.broker.coordinator.runtime.KeyHash;
+import io.moldau.broker.api.metadata.RenamedTopics;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicIdPartition;
@@ -133,6 +134,11 @@ abstract class SimulatedClient extends Machine {
     final @Nullable PartitionRegistration registration(TopicIdPartition partition) {
         TopicImage topic = image.topics().topic(partition.topicId());
         return topic == null ? null : topic.partition(partition.partition());
+    }
+
+    /// What ApiVersions would offer: a renamed topic is not addressed by its id.
+    final int produceVersion(TopicIdPartition partition) {
+        return RenamedTopics.include(partition.topicId(), image) ? 12 : 13;
     }
 
     /// The broker that leads the partition of an internal topic that the key falls on, -1 if none is known.

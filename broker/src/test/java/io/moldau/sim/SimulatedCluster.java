@@ -36,6 +36,9 @@ final class SimulatedCluster {
     /// How long after the end of the trouble everything must work.
     static final long RECOVERY_SECONDS = 40;
 
+    /// Of the topics that the clients use.
+    static final String TOPIC_PREFIX = "topic-";
+
     private static final long MAX_STEPS = 3_000_000;
 
     /// The machine behind a host name that nobody has any more. It refuses connections.
@@ -282,7 +285,8 @@ final class SimulatedCluster {
         for (SimulatedNode node : nodes) {
             scheduler.after(random.nextLong(500_000_000), node, "start", node::start);
         }
-        if (Tiering.isIn(seed)) {
+        // With an operator only the survival of records is checked, in the store too.
+        if (Tiering.isIn(seed) && operator == null) {
             tiering = new Tiering(this);
             tiering.start();
         }
@@ -301,7 +305,7 @@ final class SimulatedCluster {
             lostQuorum.start();
         }
         if (Rebalancing.isIn(seed)) {
-            new Rebalancing(this).start();
+            new Rebalancing(this, scenario.faultSeconds()).start();
             new SafeStops(this).start();
         }
         if (Backups.isIn(seed)) {
@@ -369,6 +373,9 @@ final class SimulatedCluster {
     /// After an operator's faults the cluster may refuse to serve, but not without naming the cause.
     private void runWith(Operator faults) {
         faults.start();
+        if (Rebalancing.isIn(seed)) {
+            new Rebalancing(this, Operator.DRAIN_SECONDS).start();
+        }
         advance(5, () -> false);
         for (int round = faults.rounds(); round > 0; round--) {
             advance(faults.fault(), () -> false);
@@ -479,7 +486,7 @@ final class SimulatedCluster {
     // ---- what is done with the cluster
 
     static String topic(int number) {
-        return "topic-" + number;
+        return TOPIC_PREFIX + number;
     }
 
     void createTopics() {
@@ -641,6 +648,10 @@ final class SimulatedCluster {
         text = Rebalancing.isIn(seed) ? Rebalancing.complaint(checks.metadata().image()) : null;
         if (text != null) {
             return new Complaint(Rebalancing.class, text);
+        }
+        text = RaisedHazards.complaint(this);
+        if (text != null) {
+            return new Complaint(RaisedHazards.class, text);
         }
         // Last, so that it tells awaitUploads that nothing else is wrong.
         text = tiering == null ? null : tiering.orphan();

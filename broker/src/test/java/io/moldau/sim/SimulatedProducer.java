@@ -188,29 +188,30 @@ final class SimulatedProducer extends SimulatedClient {
     private void send(Lane lane, Batch batch, int leader) {
         batch.inFlight = true;
         lane.inFlight++;
-        var topic = new TopicProduceData().setTopicId(lane.partition.topicId());
+        var topic = new TopicProduceData().setTopicId(lane.partition.topicId()).setName(lane.partition.topic());
         topic.partitionData()
                 .add(new PartitionProduceData()
                         .setIndex(lane.partition.partition())
                         .setRecords(HeapRecords.of(bytes(batch))));
         var request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(PRODUCE_TIMEOUT_MS);
         request.topicData().add(topic);
-        send(leader, ApiKey.PRODUCE, 13, request, ProduceResponseData.class).whenComplete((response, failure) -> {
-            batch.inFlight = false;
-            lane.inFlight--;
-            if (response == null) {
-                failed(lane, batch, leader, error(failure), null);
-                return;
-            }
-            PartitionProduceResponse answer =
-                    response.responses().getFirst().partitionResponses().getFirst();
-            Errors error = Errors.forCode(answer.errorCode());
-            if (error == Errors.NONE) {
-                acknowledged(lane, batch, leader, answer.baseOffset());
-            } else {
-                failed(lane, batch, leader, error, answer.errorMessage());
-            }
-        });
+        send(leader, ApiKey.PRODUCE, produceVersion(lane.partition), request, ProduceResponseData.class)
+                .whenComplete((response, failure) -> {
+                    batch.inFlight = false;
+                    lane.inFlight--;
+                    if (response == null) {
+                        failed(lane, batch, leader, error(failure), null);
+                        return;
+                    }
+                    PartitionProduceResponse answer =
+                            response.responses().getFirst().partitionResponses().getFirst();
+                    Errors error = Errors.forCode(answer.errorCode());
+                    if (error == Errors.NONE) {
+                        acknowledged(lane, batch, leader, answer.baseOffset());
+                    } else {
+                        failed(lane, batch, leader, error, answer.errorMessage());
+                    }
+                });
     }
 
     private ByteBuffer bytes(Batch batch) {

@@ -343,7 +343,7 @@ final class SimulatedTransactor extends SimulatedClient {
         int leader = registration.leader();
         boolean fenced = checker.isFenced(id, producerId, epoch) && !checker.awaitsParkedEnd(it, partition);
         dirty = true;
-        var topic = new TopicProduceData().setTopicId(partition.topicId());
+        var topic = new TopicProduceData().setTopicId(partition.topicId()).setName(partition.topic());
         topic.partitionData()
                 .add(new PartitionProduceData()
                         .setIndex(partition.partition())
@@ -353,32 +353,38 @@ final class SimulatedTransactor extends SimulatedClient {
                 .setAcks((short) -1)
                 .setTimeoutMs(PRODUCE_TIMEOUT_MS);
         request.topicData().add(topic);
-        ask(leader, ApiKey.PRODUCE, 13, request, ProduceResponseData.class, (response, failure) -> {
-            Errors error = response == null
-                    ? failure
-                    : Errors.forCode(response.responses()
-                            .getFirst()
-                            .partitionResponses()
-                            .getFirst()
-                            .errorCode());
-            note(
-                    "produce",
-                    error,
-                    it.number(),
-                    produce.partition(),
-                    produce.firstIndex(),
-                    produce.count(),
-                    epoch,
-                    leader);
-            if (error == Errors.NONE) {
-                checker.done("a batch", it, fenced);
-                checker.acknowledged(it, partition, produce.count());
-                step = null;
-                goOn();
-            } else {
-                failed("a batch", error);
-            }
-        });
+        ask(
+                leader,
+                ApiKey.PRODUCE,
+                produceVersion(partition),
+                request,
+                ProduceResponseData.class,
+                (response, failure) -> {
+                    Errors error = response == null
+                            ? failure
+                            : Errors.forCode(response.responses()
+                                    .getFirst()
+                                    .partitionResponses()
+                                    .getFirst()
+                                    .errorCode());
+                    note(
+                            "produce",
+                            error,
+                            it.number(),
+                            produce.partition(),
+                            produce.firstIndex(),
+                            produce.count(),
+                            epoch,
+                            leader);
+                    if (error == Errors.NONE) {
+                        checker.done("a batch", it, fenced);
+                        checker.acknowledged(it, partition, produce.count());
+                        step = null;
+                        goOn();
+                    } else {
+                        failed("a batch", error);
+                    }
+                });
     }
 
     private ByteBuffer bytes(TransactionChecker.Transaction it, Step.Produce produce) {

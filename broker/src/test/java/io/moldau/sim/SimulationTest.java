@@ -136,6 +136,11 @@ class SimulationTest {
         }
     }
 
+    @Test
+    void everySeedWithSeveralFeaturesHolds() throws Exception {
+        assertHold(SeedFamily.COMBINED.firstSeed(), Long.getLong("moldau.combined.seeds", LONG ? 200 : 4));
+    }
+
     /// @return the kinds of events that happened
     private Set<String> assertHold(long first, long count) throws Exception {
         return SeedRun.assertHold(scratch, first, seed -> seed < first + count);

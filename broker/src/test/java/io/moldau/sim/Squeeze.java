@@ -27,7 +27,7 @@ final class Squeeze {
     }
 
     static boolean isIn(long seed) {
-        return SeedFamily.of(seed) == SeedFamily.SQUEEZE || Tiering.isIn(seed);
+        return SeedFamily.SQUEEZE.isIn(seed) || Tiering.isIn(seed);
     }
 
     /// @param faults false frees everything

@@ -1,14 +1,19 @@
 package io.moldau.sim;
 
+import io.moldau.broker.component.tier.TierNames;
 import io.moldau.common.TopicIdPartition;
+import io.moldau.common.Uuid;
+import io.moldau.log.store.SimulatedStore;
+import io.moldau.log.store.StoreException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// The rule under an operator's faults: a record that was acknowledged and is still on some disk is never destroyed by
-/// Moldau. It reads the segment files themselves, so a log that was set aside counts as kept.
+/// The rule under an operator's faults: a record that was acknowledged and is still on some disk or in the tier is
+/// never
+/// destroyed by Moldau. It reads the segment files themselves, so a log that was set aside counts as kept.
 final class SurvivalChecker {
 
     /// A producer's record, wherever it is stored.
@@ -17,12 +22,14 @@ final class SurvivalChecker {
     private final SimulatedCluster cluster;
     private final List<Stored> acknowledged = new ArrayList<>();
     private final Set<Stored> destroyedByFaults = new HashSet<>();
+    private final Set<TopicIdPartition> produced = new HashSet<>();
 
     SurvivalChecker(SimulatedCluster cluster) {
         this.cluster = cluster;
     }
 
     void acknowledged(TopicIdPartition partition, int producer, int firstSequence, int count) {
+        produced.add(partition);
         for (int i = 0; i < count; i++) {
             acknowledged.add(new Stored(
                     partition.topicPartition().toString(), new Payload(producer, firstSequence + i).packed()));
@@ -53,8 +60,34 @@ final class SurvivalChecker {
         return stored;
     }
 
-    private Set<Stored> onDisks() {
+    private Set<Stored> inStore() {
         Set<Stored> stored = new HashSet<>();
+        SimulatedStore store = cluster.store(Tiering.URL).snapshot();
+        for (TopicIdPartition id : produced) {
+            // Under any store id, since a wiped quorum draws another.
+            String prefix = TierNames.partition(Uuid.ZERO, id.topicId(), id.partition());
+            String folder = prefix.substring(prefix.indexOf('/'));
+            for (String key : store.keys()) {
+                if (key.contains(folder) && key.endsWith(".log")) {
+                    Records.each(
+                            read(store, key),
+                            it -> stored.add(new Stored(id.topicPartition().toString(), it.content())));
+                }
+            }
+        }
+        return stored;
+    }
+
+    private static ByteBuffer read(SimulatedStore store, String key) {
+        try {
+            return ByteBuffer.wrap(store.get(key, Integer.MAX_VALUE));
+        } catch (StoreException e) {
+            throw new AssertionError("a snapshot of the store fails", e);
+        }
+    }
+
+    private Set<Stored> onDisks() {
+        Set<Stored> stored = Tiering.isIn(cluster.seed()) ? inStore() : new HashSet<>();
         for (SimulatedNode node : cluster.nodes()) {
             DiskCopy.of(node.disk()).files().forEach((path, bytes) -> {
                 String folder = path.getName(1).toString();

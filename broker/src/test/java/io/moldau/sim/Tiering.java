@@ -4,6 +4,7 @@ import io.moldau.broker.component.tier.TierManifest;
 import io.moldau.broker.component.tier.TierNames;
 import io.moldau.common.TopicIdPartition;
 import io.moldau.common.Uuid;
+import io.moldau.common.hazard.Hazard;
 import io.moldau.log.piece.Pieces;
 import io.moldau.log.store.SimulatedStore;
 import io.moldau.log.store.StoreException;
@@ -11,7 +12,9 @@ import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TierPointer;
 import io.moldau.metadata.partition.PartitionRegistration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,8 +36,13 @@ final class Tiering {
     private final SplittableRandom random;
     private final SimulatedStore store;
     private final Map<String, Set<String>> referenced = new TreeMap<>();
+    /// Of any quorum. Recovered metadata can have an older pointer than the logs were deleted under.
+    private final Map<Place, Long> highestEnds = new HashMap<>();
+
     private boolean calm;
     private long lastUploadNanos;
+
+    private record Place(Uuid topicId, int partition) {}
 
     Tiering(SimulatedCluster cluster) {
         this.cluster = cluster;
@@ -43,7 +51,7 @@ final class Tiering {
     }
 
     static boolean isIn(long seed) {
-        return SeedFamily.of(seed) == SeedFamily.TIERING;
+        return SeedFamily.TIERING.isIn(seed);
     }
 
     /// Without retention of the whole log, so that consumers can check every record.
@@ -72,6 +80,9 @@ final class Tiering {
             }
         });
         trouble();
+        if (LostQuorum.isIn(cluster.seed())) {
+            handOverStore();
+        }
     }
 
     private void trouble() {
@@ -100,9 +111,10 @@ final class Tiering {
                 .topics()
                 .forEach((id, pointers) -> pointers.forEach((number, tier) -> {
                     TierPointer previous = before.tiers().pointers(id).getOrDefault(number, TierPointer.NONE);
-                    if (tier.generation() == previous.generation()) {
+                    if (tier.manifest().equals(previous.manifest())) {
                         return;
                     }
+                    highestEnds.merge(new Place(id, number), tier.endOffset(), Math::max);
                     if (tier.endOffset() > previous.endOffset()) {
                         lastUploadNanos = cluster.scheduler().now();
                     }
@@ -120,6 +132,44 @@ final class Tiering {
                     referenced.put(prefix, keys);
                     cluster.log().note(null, "tier committed", "", tier.endOffset());
                 }));
+    }
+
+    /// A broker has applied metadata that the replaced voters of a recovered quorum have committed.
+    void committedByOldVoters(MetadataImage old) {
+        old.tiers()
+                .topics()
+                .forEach((id, pointers) -> pointers.forEach((number, tier) -> {
+                    highestEnds.merge(new Place(id, number), tier.endOffset(), Math::max);
+                    // Its leader may delete the earlier manifests, but no piece.
+                    referenced
+                            .getOrDefault(TierNames.partition(old.tiers().storeId(), id, number), new HashSet<>())
+                            .removeIf(key -> key.endsWith(".manifest")
+                                    && predatesRecovery(key)
+                                    && generationOf(key) < tier.generation());
+                }));
+    }
+
+    private static long generationOf(String key) {
+        return Long.parseLong(key.split("-", -1)[2]);
+    }
+
+    /// As an operator ends `tier_store_shared` after a recovery.
+    private void handOverStore() {
+        MetadataImage image = cluster.checks().metadata().image();
+        boolean isRaised = cluster.nodes().stream()
+                .map(SimulatedNode::process)
+                .anyMatch(process -> process != null && process.hazards().count(Hazard.TIER_STORE_SHARED) > 0);
+        if (isRaised && !image.history().recovery().isNone() && !image.isRecoveryUnfinished()) {
+            try {
+                store.delete(store.keys().stream()
+                        .filter(key -> key.contains("/position-"))
+                        .toList());
+                cluster.log().note(null, "store handed over", "");
+            } catch (StoreException e) {
+                cluster.log().note(null, "handover interrupted", e.getMessage());
+            }
+        }
+        cluster.scheduler().after(TimeUnit.SECONDS.toNanos(1), null, "hand over the store", this::handOverStore);
     }
 
     private static String topicPrefix(MetadataImage image, Uuid topicId) {
@@ -147,7 +197,10 @@ final class Tiering {
         }
         TierPointer tier = image.tiers().pointers(id.topicId()).getOrDefault(id.partition(), TierPointer.NONE);
         History history = cluster.checks().commits().history(id);
-        if (localStart > Math.min(tier.endOffset(), history.size())) {
+        long end = image.history().recovery().isNone()
+                ? tier.endOffset()
+                : highestEnds.getOrDefault(new Place(id.topicId(), id.partition()), 0L);
+        if (localStart > Math.min(end, history.size())) {
             cluster.fail(
                     node + " begins " + id.topicPartition() + " at " + localStart + ", beyond " + tier + " or the "
                             + history.size() + " committed records",
@@ -200,7 +253,14 @@ final class Tiering {
         left.addAll(store.unfinishedUploads());
         left.removeIf(key -> key.endsWith("/marker")
                 || key.contains("/position-")
+                || predatesRecovery(key)
                 || referenced.values().stream().anyMatch(keys -> keys.contains(key)));
         return left;
+    }
+
+    /// Such objects stay until their topic is deleted. A name begins with the low half of the incarnation.
+    private boolean predatesRecovery(String key) {
+        return cluster.checks().metadata().image().history().recovery().predecessors().stream()
+                .anyMatch(it -> key.contains("/" + HexFormat.of().toHexDigits(it.leastSignificantBits()) + "-"));
     }
 }

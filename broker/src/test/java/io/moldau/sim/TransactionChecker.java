@@ -271,7 +271,9 @@ final class TransactionChecker {
             }
         }
         if (found.index() >= 0) {
-            if (found.index() != span.records) {
+            if (found.index() != span.records
+                    && !(found.index() < span.records
+                            && cluster.checks().commits().mayRestart(id, found.producerId(), found.leaderEpoch()))) {
                 fail("record " + found.index() + " of " + transaction + " is in " + where + " where " + span.records
                         + " should be");
             }

@@ -33,12 +33,13 @@ final class Undeletes {
     }
 
     static boolean isIn(long seed) {
-        return SeedFamily.of(seed) == SeedFamily.UNDELETES;
+        return SeedFamily.UNDELETES.isIn(seed);
     }
 
-    /// A full disk purges the clients' topics, which ends a run. So only every fourth seed has one.
+    /// A full disk purges the clients' topics, which ends a run. So only every fourth seed has one. Old
+    /// voters would purge a topic that the recovered quorum has undeleted.
     static boolean keepsDisksFree(long seed) {
-        return isIn(seed) && seed % 4 != 3;
+        return isIn(seed) && (seed % 4 != 3 || LostQuorum.isIn(seed));
     }
 
     /// Whether a topic of the clients was purged for a full disk. Nothing more can be demanded of it then.
@@ -66,7 +67,12 @@ final class Undeletes {
         if (!cluster.admin().isDone()) {
             return;
         }
+        // A quorum recovery can lose a deletion or an undelete.
+        away.values().removeIf(topic -> image.topics().topic(topic.id()) != null);
         for (TrashedTopic trashed : image.trash().oldestFirst()) {
+            if (trashed.name().startsWith(SimulatedCluster.TOPIC_PREFIX)) {
+                away.putIfAbsent(trashed.name(), trashed.topic());
+            }
             if (away.containsKey(trashed.name())) {
                 cluster.admin().undelete(trashed.id(), trashed.name());
             } else if (calm || random.nextBoolean()) {

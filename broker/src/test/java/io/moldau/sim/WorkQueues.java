@@ -33,7 +33,7 @@ final class WorkQueues {
     private WorkQueues() {}
 
     static boolean isIn(long seed) {
-        return SeedFamily.of(seed) == SeedFamily.WORK_QUEUES;
+        return SeedFamily.WORK_QUEUES.isIn(seed);
     }
 
     /// Transactional producers send no headers, so such seeds have none.
