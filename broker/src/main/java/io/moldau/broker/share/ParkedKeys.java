@@ -132,6 +132,16 @@ final class ParkedKeys {
         return window.countOfKey(key.hash, FEW_RECORDS) < FEW_RECORDS && !window.isFailing(key.hash);
     }
 
+    /// Whether the keys that are not failing have so many records in the window together.
+    boolean holdAtLeast(int records) {
+        int missing = records;
+        for (var all = keys.keySet().iterator(); missing > 0 && all.hasNext(); ) {
+            int hash = all.next();
+            missing -= window.isFailing(hash) ? 0 : window.countOfKey(hash, missing);
+        }
+        return missing <= 0;
+    }
+
     /// Hands over the records of every key that needs some and has its position within the scan.
     ///
     /// @param admit returns false if the queue cannot take the record now

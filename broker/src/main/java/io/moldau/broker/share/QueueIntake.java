@@ -184,7 +184,7 @@ final class QueueIntake {
     }
 
     private boolean keepsOutUnread(long readableEnd) {
-        return (position < readableEnd && room(scanLimit()) <= 0) || (parkedRead() != null && roomForParked() <= 0);
+        return (position < readableEnd || parkedRead() != null) && room(scanLimit()) <= 0;
     }
 
     private boolean keepsOutDue(long nowMs) {
@@ -205,10 +205,19 @@ final class QueueIntake {
     /// Only parked keys may fill these. Otherwise later records would take each place that they free, and those of
     /// failing jobs would never return.
     private int placesForParked(int places) {
-        return parked.isEmpty() || idle ? 0 : Math.min(ParkedKeys.ENOUGH_RECORDS, places / 8);
+        return parked.isEmpty() || idle || !settings.keyOrder() ? 0 : Math.min(ParkedKeys.ENOUGH_RECORDS, places / 8);
     }
 
-    /// They take the places for due records only if those have filled the rest.
+    /// Only when consumers would get nothing else. Parked keys that refilled at any time would keep new records out.
+    private boolean needsKeptPlaces() {
+        return window.readyCount() == 0
+                && room(scanLimit()) <= 0
+                && roomForParked() > 0
+                && !awaitsDueRecords()
+                && !parked.holdAtLeast(placesForParked(places(scanLimit())));
+    }
+
+    /// With the kept places. Those for due records count only if these have filled the rest.
     private int roomForParked() {
         int places = places(MAX_UNFINISHED);
         int beyondDue = window.size() >= places - placesForParked(places) ? places : 0;
@@ -446,18 +455,17 @@ final class QueueIntake {
     @Nullable
     Span resumption() {
         Span span = parkedRead();
-        // While consumers have other records, a scan should bring more than a few.
-        int least = window.readyCount() == 0 ? 1 : Math.max(1, placesForParked(places(scanLimit())) / 2);
-        return span != null && !awaitsDueRecords() && roomForParked() >= least ? span : null;
+        return span != null && (scanBudget() > 0 || needsKeptPlaces()) ? span : null;
     }
 
     void resumed(RecordFacts.Scan scan, Now now) {
         if (parkedRead() == null) {
             return;
         }
+        boolean takesKept = needsKeptPlaces();
         parked.resume(scan, read -> {
             RecordFacts record = inOrder(read);
-            if (!hasItsTurn(record, now) || roomForParked() <= 0) {
+            if (!hasItsTurn(record, now) || (takesKept ? roomForParked() : room(scanLimit())) <= 0) {
                 return false;
             }
             place(record, 0, now);

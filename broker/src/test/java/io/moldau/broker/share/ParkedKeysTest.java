@@ -108,6 +108,24 @@ class ParkedKeysTest {
         assertThat(run(900, key -> key != 1)).startsWith(offsets(0, 200).toArray(Long[]::new));
     }
 
+    @ParameterizedTest
+    @CsvSource({"2000, 50, true", "0, 8, true", "100000, 1, false"})
+    void parkedKeysThatCatchUpDoNotStopOthers(long windowRecords, int keys, boolean keyOrder) {
+        queue = new ModelQueue(ORDERED, windowRecords, PLENTY);
+        for (int i = 0; i < 40_000; i++) {
+            queue.append(1 + i % keys, 1);
+        }
+        assertThat(run(400, _ -> true)).isEmpty();
+        assertThat(queue.records.intake().parked().size()).isEqualTo(keys);
+        queue.settings = settings(keyOrder);
+        queue.reload();
+        run(20, _ -> false);
+
+        queue.append(1_000, 1);
+
+        assertThat(run(40, _ -> false)).contains(40_000L);
+    }
+
     @Test
     void aHealthyBacklogIsNotParked() {
         queue.append(1, 20_000);
