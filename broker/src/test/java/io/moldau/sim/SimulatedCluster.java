@@ -336,6 +336,8 @@ final class SimulatedCluster {
         }
         if (!advance(RECOVERY_SECONDS, () -> isWell() || (undeletes != null && undeletes.hasReclaimed()))
                 && !(Rebalancing.isIn(seed) && advance(Rebalancing.secondsLeftToCopy(this), this::isWell))
+                // The last move can end just before the deadline, and progress takes two looks to show.
+                && !(Rebalancing.isIn(seed) && complaint() == null && advance(2, this::isWell))
                 && !(tiering != null && awaitUploads(tiering))) {
             Complaint complaint = Objects.requireNonNullElse(
                     complaint(), new Complaint(SimulatedCluster.class, "the clients make no progress"));

@@ -166,7 +166,7 @@ final class Tiering {
                         .toList());
                 cluster.log().note(null, "store handed over", "");
             } catch (StoreException e) {
-                cluster.log().note(null, "handover interrupted", e.getMessage());
+                cluster.log().note(null, "handover interrupted", e.toString());
             }
         }
         cluster.scheduler().after(TimeUnit.SECONDS.toNanos(1), null, "hand over the store", this::handOverStore);

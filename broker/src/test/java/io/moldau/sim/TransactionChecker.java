@@ -315,7 +315,9 @@ final class TransactionChecker {
             if (!span.isOpenBelow(highWatermark)) {
                 continue;
             }
-            if (!(lastStable > span.first && isEndedIn(loaded, loadedUpTo, id, span))) {
+            // A replica can start at the tier's end, which no transaction crosses before its marker is committed.
+            boolean beginsInTier = cluster.tiering() != null && span.first < logStart && span.marker >= 0;
+            if (!(lastStable > span.first && (beginsInTier || isEndedIn(loaded, loadedUpTo, id, span)))) {
                 expected = Math.min(expected, span.first);
             } else if (lastStable == logStart) {
                 expected = Math.min(expected, logStart);
