@@ -1,7 +1,7 @@
 package io.moldau.sim;
 
-import io.moldau.broker.coordinator.runtime.KeyHash;
 import io.moldau.broker.api.metadata.RenamedTopics;
+import io.moldau.broker.coordinator.runtime.KeyHash;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicIdPartition;

@@ -11,9 +11,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// The rule under an operator's faults: a record that was acknowledged and is still on some disk or in the tier is
-/// never
-/// destroyed by Moldau. It reads the segment files themselves, so a log that was set aside counts as kept.
+/// The rule under an operator's faults: Moldau never destroys a record that was acknowledged and is still on some
+/// disk or in the tier. It reads the segment files themselves, so a log that was set aside counts as kept.
 final class SurvivalChecker {
 
     /// A producer's record, wherever it is stored.

@@ -37,9 +37,8 @@ public record PruneRetentions(ObjectStore objects, String source) {
         }
     }
 
-    /// Also deletes the records that are no longer in use, since copying the store would renew them. A failure is only
-    /// a
-    /// warning, because a prune must be able to free space in a full store.
+    /// Also deletes the records that are no longer in use, since copying the store would renew them. A failure is
+    /// only a warning, because a prune must be able to free space in a full store.
     public void record(int days, long nowMs, Consumer<String> warnings) {
         try {
             objects.put(prefix() + days, new byte[0]);
