@@ -230,9 +230,10 @@ public final class LogLoader {
         if (!known.gapsAreLosses()) {
             gaps.rememberAdopted();
         }
+        // In this order an empty log has no epoch, even if the file is from before the log restarted at a later offset.
         var epochs = (knownEpochs == null ? epochRecovery.rebuilt(walk.epochs, epochsInFile) : walk.epochs.inOrder())
-                .truncateFromEnd(endOffset)
-                .truncateFromStart(logStartOffset);
+                .truncateFromStart(logStartOffset)
+                .truncateFromEnd(endOffset);
         int ledEpoch = EpochRecovery.ledEpoch(
                 epochsInFile.orElse(LeaderEpochHistory.EMPTY), epochs, logStartOffset, endOffset);
         var producers = walk.producers.finish(endOffset);

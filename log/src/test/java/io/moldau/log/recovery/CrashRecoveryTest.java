@@ -549,6 +549,23 @@ class CrashRecoveryTest {
         assertThat(fixture.log().flushedUpTo()).isEqualTo(10);
     }
 
+    /// A follower that fetched with the epoch of its former records would truncate below its own start.
+    @Test
+    void aLogThatWasRestartedAtALaterOffsetHasNoEpochAfterAKill() {
+        var fixture = new LogFixture(storage, DIRECTORY, time);
+        fixture.append(fixture.batch(3));
+        fixture.log().flush();
+        fixture.dirs().checkpoint();
+        fixture.log().truncateFullyAndStartAt(10);
+
+        storage.killProcess();
+        var log = fixture.reopen();
+        log.open();
+
+        assertThat(log.logEndOffset()).isEqualTo(10);
+        assertThat(log.leaderEpochs().entries()).isEmpty();
+    }
+
     /// The first aborted transaction of a segment makes its index a file, whose name must be on the disk with it.
     @Test
     void knowsWhichTransactionsWereAbortedWhateverElseIsLost() {
