@@ -457,12 +457,16 @@ final class SparseIndex {
         long expected = (long) written * entryBytes;
         if (target.size() > expected) {
             target.truncate(expected);
+            if (expected == 0) {
+                // Otherwise a power loss could mix the discarded entries with those that replace them.
+                target.force();
+            }
             unforced = true;
         }
     }
 
     /// As [#write] after a [#reset], but neither a full disk nor a power loss leaves only some of the entries. A write
-    /// within one page has no such parts, and needs no fsync.
+    /// within one page of an empty file has no such parts, and needs no fsync.
     void writeAtomically() throws IOException {
         int n = count;
         if (held != null || n * entryBytes <= PAGE_BYTES) {

@@ -251,6 +251,39 @@ class RebuiltTimeIndexTest {
         }
     }
 
+    /// A rebuild spaces its entries differently. Half of an old entry and half of a new one can look like a valid one.
+    @Test
+    void aPowerLossAfterARebuildDoesNotMixOldAndNewEntries() throws IOException {
+        for (int seed = 0; seed < 300; seed++) {
+            var storage = new SimulatedStorage(time, new Random(seed));
+            var other = new LogFixture(storage, Path.of("/data"), time)
+                    .config(LogConfig.DEFAULTS.toBuilder()
+                            .indexIntervalBytes(8_192)
+                            .build());
+            for (int timestamp = 1; timestamp <= 12; timestamp++) {
+                other.append(new BatchBuilder()
+                        .append(timestamp, new byte[1], new byte[1_000])
+                        .build());
+            }
+            other.log().roll();
+            Path folder = other.log().directory();
+            other.dirs().close();
+            storage.delete(SegmentFiles.path(folder, 0, SegmentFiles.OFFSET_INDEX));
+            storage.syncDirectory(folder);
+            assertThat(other.config(LogConfig.DEFAULTS).reopen().offsetForTimestamp(5, Long.MAX_VALUE))
+                    .isNotNull();
+            storage.syncDirectory(folder);
+
+            storage.cutPower(SimulatedStorage.Unforced.RANDOM);
+            PartitionLog log = other.reopen();
+            log.open();
+            log.setHighWatermark(log.logEndOffset());
+            new LogScrub(_ -> true).scrub(log);
+
+            assertThat(log.damages()).as("seed %d", seed).isEmpty();
+        }
+    }
+
     private void append(long timestamp) {
         fixture.append(new BatchBuilder()
                 .append(timestamp, new byte[1], new byte[4_200])
