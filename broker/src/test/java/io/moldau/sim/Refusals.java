@@ -5,6 +5,7 @@ import io.moldau.common.Uuid;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
+import io.moldau.metadata.partition.LeaderRecoveryState;
 import io.moldau.metadata.partition.PartitionRegistration;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,6 +101,13 @@ final class Refusals {
         }
         if (absent.contains(partition.leader())) {
             return Optional.empty();
+        }
+        // Restored controllers lack later uploads, and the leader must not use their offsets again.
+        if (quorumWasReplaced && partition.leaderRecoveryState() == LeaderRecoveryState.RECOVERING) {
+            return Optional.of(new Refusal(
+                    name + " stays in recovery, and its leader does not raise " + Hazard.TIER_STALLED + ": "
+                            + partition,
+                    raises(partition.leader(), Hazard.TIER_STALLED)));
         }
         // No simulated disk is full here, so a follower that serves has no reason to stay behind.
         return partition.replicas().stream()
