@@ -39,6 +39,9 @@ public final class SpaceWatch implements AutoCloseable {
     private final FullDirectories fullDirectories = new FullDirectories();
     private Set<Path> toldFull = Set.of();
     private final Time time;
+    /// Only differences of the monotonic clock survive its overflow.
+    private final long originNanos;
+
     private final FaultHandler faults;
     private final ScheduledExecutorService thread;
 
@@ -61,6 +64,7 @@ public final class SpaceWatch implements AutoCloseable {
         this.metadataLoaded = metadataLoaded;
         this.full = full;
         this.time = time;
+        this.originNanos = time.nanoseconds();
         this.faults = faults;
         this.thread = thread;
     }
@@ -101,7 +105,7 @@ public final class SpaceWatch implements AutoCloseable {
         boolean marksKnown = metadataLoaded.getAsBoolean();
         MarkSettings now = settings.get();
         // Not the wall clock: a step back would keep a directory full for as long.
-        long nowMs = TimeUnit.NANOSECONDS.toMillis(time.nanoseconds());
+        long nowMs = TimeUnit.NANOSECONDS.toMillis(time.nanoseconds() - originNanos);
         boolean anyShort = false;
         long leastRoom = Long.MAX_VALUE;
         Map<Path, SpaceLevel> levels = new HashMap<>();

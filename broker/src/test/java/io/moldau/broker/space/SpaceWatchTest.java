@@ -16,13 +16,16 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Executors;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SpaceWatchTest {
 
-    @Test
-    void aDirectoryDoesNotStayFullAfterTheClockIsSetBack() throws IOException {
-        var time = new MockTime();
+    /// The monotonic clock may overflow too.
+    @ParameterizedTest
+    @ValueSource(longs = {0, Long.MAX_VALUE - 5_000_000_000L})
+    void aDirectoryDoesNotStayFullAfterTheClockIsSetBack(long nanos) throws IOException {
+        var time = new MockTime(1_780_000_000_000L, nanos);
         var storage = new SimulatedStorage(time, new Random(1));
         var space = new DirectorySpace(storage, Path.of("/data"));
         storage.createDirectories(space.path());
