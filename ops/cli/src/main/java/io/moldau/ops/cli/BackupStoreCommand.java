@@ -313,7 +313,8 @@ abstract class BackupStoreCommand implements Callable<Integer> {
                 names = "--keep-days",
                 paramLabel = "N",
                 required = true,
-                description = "Keeps what a restore to any time in the last N days needs.")
+                description = "Keeps what a restore to any time in the last N days needs. Without --source, a larger N"
+                        + " that a prune used within the last week still applies.")
         private int days;
 
         @Option(
