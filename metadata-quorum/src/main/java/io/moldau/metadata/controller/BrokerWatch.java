@@ -121,9 +121,10 @@ final class BrokerWatch {
                 hazards.raise(
                         Hazard.BROKER_LISTENER_UNREACHABLE,
                         subject(id),
-                        "Broker " + id + " sends heartbeats, but a follower and the active controller cannot connect to"
-                                + " its inter-broker listener. It leads only partitions that have no other in-sync"
-                                + " replica until it accepts a connection. Check its firewall and advertised.listeners.");
+                        "Broker " + id + " sends heartbeats, but its inter-broker listener cannot be reached, or its"
+                                + " link to another broker is broken. Until that ends, it leads only partitions that"
+                                + " have no other in-sync replica. Check its firewall and advertised.listeners;"
+                                + " 'No response from the leader' in the brokers' logs names the links.");
             }
         });
         for (ReachableListeners.Target target : listeners.unreachable(FAILURES_UNTIL_HAZARD)) {

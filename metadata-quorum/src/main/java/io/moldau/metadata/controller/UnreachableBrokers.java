@@ -9,13 +9,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /// Decides which brokers get the mode `unreachable`: they send heartbeats and may fetch, but accept no connections.
 ///
 /// That takes two witnesses: a follower that gets no response, and a failed connection of this controller. The
 /// controller trusts its own only if it connects to that follower and to at least half of the brokers, which also
 /// bounds how many are marked. The mode fences nothing and shrinks no ISR; it only moves leadership to in-sync
-/// replicas, and ends with the first accepted connection.
+/// replicas, and ends once the broker accepts a connection and no link to it is reported.
+///
+/// Transactions and share groups need a link between any two leaders. So if the controller connects to both ends of
+/// the broken links, and one broker is at an end of them all, that broker is marked after a delay.
 ///
 /// Pure: the caller makes the connections. Owned by the controller's thread. It holds one report for each broker.
 final class UnreachableBrokers {
@@ -25,12 +29,26 @@ final class UnreachableBrokers {
 
     private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /// Longer than the fencing of a hung broker, whose kernel still accepts connections.
+    private static final long BROKEN_LINK_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private static final int NONE = -1;
+
+    /// A follower gets no response from a leader, although the controller connects to both.
+    private record BrokenLink(int follower, int leader) {
+        boolean has(int brokerId) {
+            return follower == brokerId || leader == brokerId;
+        }
+    }
+
     private record Report(List<Integer> leaders, long nanos) {}
 
     private final Map<Integer, Report> reports = new HashMap<>();
     private boolean probing;
     private boolean pausing;
     private long probedNanos;
+    private int suspect = NONE;
+    private long suspectedNanos;
 
     /// @param request of a registered broker
     void add(ReportSilenceRequest request, long nowNanos) {
@@ -47,6 +65,9 @@ final class UnreachableBrokers {
                 || cluster.modeMap().entrySet().stream()
                         .anyMatch(it -> it.getValue().unreachable()
                                 && (cluster.isActive(it.getKey()) || cluster.broker(it.getKey()) == null));
+        if (!probing) {
+            suspect = NONE;
+        }
         return probing;
     }
 
@@ -62,8 +83,11 @@ final class UnreachableBrokers {
     List<MetadataRecord> plan(ClusterImage cluster, Map<Integer, Boolean> accepted, long nowNanos) {
         dropOldReports(nowNanos);
         var records = new ArrayList<MetadataRecord>();
+        List<BrokenLink> links = brokenLinks(accepted);
         cluster.modeMap().forEach((id, mode) -> {
-            if (mode.unreachable() && (accepted.getOrDefault(id, false) || cluster.broker(id) == null)) {
+            boolean reachable =
+                    accepted.getOrDefault(id, false) && links.stream().noneMatch(link -> link.has(id));
+            if (mode.unreachable() && (reachable || cluster.broker(id) == null)) {
                 records.add(mode.withUnreachable(false).toRecord(id));
             }
         });
@@ -76,7 +100,37 @@ final class UnreachableBrokers {
                 records.add(mode.withUnreachable(true).toRecord(id));
             }
         });
+        boolean first = records.isEmpty()
+                && accepted.keySet().stream().noneMatch(id -> cluster.mode(id).unreachable());
+        suspect(first ? commonEnd(links) : NONE, nowNanos);
+        if (cluster.isActive(suspect) && nowNanos - suspectedNanos >= BROKEN_LINK_NANOS) {
+            records.add(cluster.mode(suspect).withUnreachable(true).toRecord(suspect));
+        }
         return records;
+    }
+
+    private List<BrokenLink> brokenLinks(Map<Integer, Boolean> accepted) {
+        return reports.entrySet().stream()
+                .flatMap(it -> it.getValue().leaders().stream().map(leader -> new BrokenLink(it.getKey(), leader)))
+                .filter(it -> accepted.getOrDefault(it.follower(), false) && accepted.getOrDefault(it.leader(), false))
+                .toList();
+    }
+
+    /// Of a single pair either would do, and the choice must not depend on which of them reports first.
+    private static int commonEnd(List<BrokenLink> links) {
+        return links.stream()
+                .limit(1)
+                .flatMap(link -> Stream.of(link.follower(), link.leader()))
+                .filter(id -> links.stream().allMatch(link -> link.has(id)))
+                .max(Integer::compare)
+                .orElse(NONE);
+    }
+
+    private void suspect(int brokerId, long nowNanos) {
+        if (brokerId != suspect) {
+            suspect = brokerId;
+            suspectedNanos = nowNanos;
+        }
     }
 
     private boolean isReported(int leader, Map<Integer, Boolean> accepted) {

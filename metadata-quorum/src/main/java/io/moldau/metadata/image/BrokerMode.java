@@ -17,7 +17,7 @@ import java.util.Locale;
 /// @param removedDirectories the log directories that a removed broker had
 /// @param lostDirectoryUntilMs until when the balancer avoids a broker that has registered without one of its log
 ///     directories, by the controller's clock; 0 if it does not
-/// @param unreachable whether a follower and the controller cannot connect to it
+/// @param unreachable whether other brokers cannot connect to it, or it to them
 public record BrokerMode(
         State state,
         long maintenanceUntilMs,

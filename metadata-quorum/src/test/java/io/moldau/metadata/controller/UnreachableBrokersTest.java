@@ -22,10 +22,47 @@ class UnreachableBrokersTest {
     }
 
     @Test
-    void aFollowerAloneMarksNobody() {
+    void aFollowerAloneMarksNobodyAtOnce() {
         report(1, 0);
 
         assertThat(round(0, 1, 2, 3)).isEmpty();
+    }
+
+    @Test
+    void oneEndOfABrokenLinkIsMarkedUntilTheReportsEnd() {
+        assertThat(rounds(3, () -> report(0, 1))).isEmpty();
+        assertThat(rounds(1, () -> report(1, 0))).containsExactly(1);
+        assertThat(rounds(10, () -> report(0, 1))).containsExactly(1);
+
+        assertThat(round(0, 1, 2, 3)).isEmpty();
+    }
+
+    @Test
+    void theCommonEndOfSeveralBrokenLinksIsMarked() {
+        assertThat(rounds(10, () -> List.of(1, 2, 3).forEach(follower -> report(follower, 0))))
+                .containsExactly(0);
+    }
+
+    @Test
+    void aFollowerThatReachesNoLeaderIsMarkedItself() {
+        assertThat(rounds(10, () -> report(0, 1, 2, 3))).containsExactly(0);
+    }
+
+    @Test
+    void brokenLinksWithoutACommonEndMarkNobody() {
+        assertThat(rounds(10, () -> {
+                    report(0, 1);
+                    report(2, 3);
+                }))
+                .isEmpty();
+    }
+
+    @Test
+    void aLinkThatWorksInBetweenMarksNobody() {
+        rounds(3, () -> report(0, 1));
+        assertThat(brokers.beginRound(image.cluster(), nowNanos)).isFalse();
+
+        assertThat(rounds(3, () -> report(0, 1))).isEmpty();
     }
 
     @Test
@@ -68,6 +105,16 @@ class UnreachableBrokersTest {
                         .addAllUnresponsiveLeaders(List.of(leaders))
                         .build(),
                 nowNanos);
+    }
+
+    /// Two seconds apart, and the controller connects to all.
+    private List<Integer> rounds(int count, Runnable reports) {
+        List<Integer> marked = List.of();
+        for (int i = 0; i < count; i++) {
+            reports.run();
+            marked = round(0, 1, 2, 3);
+        }
+        return marked;
     }
 
     /// @return the brokers that are marked afterwards

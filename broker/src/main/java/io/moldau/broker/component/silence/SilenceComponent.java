@@ -173,12 +173,12 @@ public final class SilenceComponent implements Component, MetadataPublisher, Aut
             return List.of();
         }
         leaders.entrySet()
-                .removeIf(it -> !activity.follows(it.getKey())
+                .removeIf(it -> !needsResponses(it.getKey())
                         || !(peers.get(it.getKey()) instanceof PeerSilence peer)
                         || peer.brokerEpoch() != it.getValue().brokerEpoch());
         List<Integer> unresponsive = new ArrayList<>();
         peers.forEach((id, peer) -> {
-            if (!activity.follows(id)) {
+            if (!needsResponses(id)) {
                 return;
             }
             long agoMs = Math.floorDiv(activity.takeResponseAgeNanos(id), 1_000_000);
@@ -193,6 +193,12 @@ public final class SilenceComponent implements Component, MetadataPublisher, Aut
             }
         });
         return unresponsive;
+    }
+
+    /// A broker in the mode `unreachable` leads nothing, and keeps that mode for as long as it is reported.
+    private boolean needsResponses(int brokerId) {
+        return activity.follows(brokerId)
+                || node.image().cluster().mode(brokerId).unreachable();
     }
 
     private void probe(int brokerId, PeerSilence peer) {
