@@ -674,6 +674,15 @@ groups:
           summary: "{{ $labels.instance }} cannot connect to a running broker"
           description: "A crash of that broker is noticed only after broker.session.timeout.ms. Let the controllers reach its inter-broker listener. `/ready` has the details."
           runbook_url: "ops/docs/operations.md#moldaubrokerlistenerunreachable"
+      - alert: MoldauBrokerIsolated
+        expr: "moldau_hazards{kind=\"broker_isolated\"} > 0"
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} is isolated"
+          description: "It has lost the controllers and an in-sync follower, so other brokers may lead its partitions, and records that it accepts with acks=1 are then lost. Restore its network to the controllers, or start a majority of them. `/ready` has the details."
+          runbook_url: "ops/docs/operations.md#moldaubrokerisolated"
       - alert: MoldauStoreErrors
         expr: "increase(moldau_store_errors_total[5m]) > 0"
         for: 10m

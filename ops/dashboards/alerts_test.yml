@@ -1634,6 +1634,28 @@ tests:
               description: "A crash of that broker is noticed only after broker.session.timeout.ms. Let the controllers reach its inter-broker listener. `/ready` has the details."
               runbook_url: "ops/docs/operations.md#moldaubrokerlistenerunreachable"
   - interval: 30s
+    name: MoldauBrokerIsolated
+    input_series:
+      - series: "moldau_hazards{kind=\"broker_isolated\",instance=\"a:9644\"}"
+        values: "0x4 1x20"
+      - series: "moldau_hazards{kind=\"broker_isolated\",instance=\"b:9644\"}"
+        values: "0x24"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauBrokerIsolated
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauBrokerIsolated
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              kind: "broker_isolated"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 is isolated"
+              description: "It has lost the controllers and an in-sync follower, so other brokers may lead its partitions, and records that it accepts with acks=1 are then lost. Restore its network to the controllers, or start a majority of them. `/ready` has the details."
+              runbook_url: "ops/docs/operations.md#moldaubrokerisolated"
+  - interval: 30s
     name: MoldauTierStoreUnusable
     input_series:
       - series: "moldau_hazards{kind=\"tier_store_unusable\",instance=\"a:9644\"}"

@@ -23,6 +23,7 @@ import io.moldau.broker.component.share.QueueStatusComponent;
 import io.moldau.broker.component.share.QueueStatusService;
 import io.moldau.broker.component.share.ShareDeliveryComponent;
 import io.moldau.broker.component.share.ShareStartsService;
+import io.moldau.broker.component.silence.IsolationComponent;
 import io.moldau.broker.component.silence.SilenceComponent;
 import io.moldau.broker.component.storage.StorageComponent;
 import io.moldau.broker.component.store.StoreComponent;
@@ -125,6 +126,8 @@ public final class BrokerAssembly {
                 new AdminComponent(node, base.admin(), logs, coordinators.topics(), replicas.hungUp(), certificates),
                 new TelemetryComponent(node, meters.clients()),
                 new SilenceComponent(node, replicas.partitions().peerActivity(), epoch),
+                new IsolationComponent(
+                        node, storage.registrar(), replicas.partitions().peerActivity()),
                 new LoadComponent(node, logs, replicas.partitions(), epoch),
                 new TierComponent(
                         node, stores.tier(), logs, replicas.partitions(), holds, epoch, base.seen()::position),

@@ -68,6 +68,7 @@ public final class BrokerRegistrar implements MetadataPublisher {
     private volatile BooleanSupplier keepTrying = () -> false;
     private volatile long brokerEpoch = -1;
     private volatile boolean fenced = true;
+    private volatile long confirmedNanos;
     private @Nullable ScheduledFuture<?> wakeUp;
 
     /// @param registration what to register with, asked for at every attempt
@@ -91,6 +92,7 @@ public final class BrokerRegistrar implements MetadataPublisher {
         this.registration = registration;
         this.executor = executor;
         this.time = time;
+        this.confirmedNanos = time.nanoseconds();
     }
 
     /// The settings of the broker's session with the controller, in milliseconds.
@@ -144,6 +146,11 @@ public final class BrokerRegistrar implements MetadataPublisher {
     /// Whether the controller keeps this broker from serving.
     public boolean isFenced() {
         return fenced;
+    }
+
+    /// When a controller last responded that this broker is unfenced; the start of the process until then.
+    public long confirmedNanos() {
+        return confirmedNanos;
     }
 
     /// A log directory has failed: tells the controller at once, so that others lead what was there (KIP-858).
@@ -329,6 +336,9 @@ public final class BrokerRegistrar implements MetadataPublisher {
                 heartbeatNow();
             }
             challenge = response.getChallenge();
+            if (!response.getIsFenced()) {
+                confirmedNanos = now;
+            }
             return lifecycle.onHeartbeat(response.getIsFenced(), response.getShouldShutDown(), now);
         }
         Errors error = response != null ? Errors.forCode((short) response.getErrorCode()) : error(failure);

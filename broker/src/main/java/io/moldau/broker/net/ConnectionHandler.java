@@ -66,6 +66,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     private @Nullable Deadline loginWatch;
 
     private ConnectionState state = ConnectionState.READING;
+    private long connectedNanos;
     private long lastActivityNanos;
     private boolean counted;
     private boolean inBurst;
@@ -112,6 +113,10 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     Executor executor() {
         return attached().executor();
+    }
+
+    long connectedNanos() {
+        return connectedNanos;
     }
 
     boolean isClosed() {
@@ -194,7 +199,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             case ACCEPTED -> {
                 counted = true;
                 shared.metrics().connectionOpened(listenerName);
-                lastActivityNanos = deadlines().nowNanos();
+                connectedNanos = deadlines().nowNanos();
+                lastActivityNanos = connectedNanos;
                 if (shared.config().idleMs() > 0) {
                     watchIdleness(TimeUnit.MILLISECONDS.toNanos(shared.config().idleMs()));
                 }

@@ -358,6 +358,11 @@ final class ServerRequest extends ResponseSequencer.Slot<ServerRequest> implemen
     }
 
     @Override
+    public long connectedNanos() {
+        return connection.connectedNanos();
+    }
+
+    @Override
     public void closeAfterResponse(String reason) {
         connection.closeAfterResponses(reason);
     }

@@ -3,6 +3,7 @@ package io.moldau.broker.replica;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
@@ -12,6 +13,7 @@ public final class PeerActivity {
 
     private final Map<Integer, AtomicLong> heardNanos = new ConcurrentHashMap<>();
     private final Map<Integer, AtomicLong> respondedNanos = new ConcurrentHashMap<>();
+    private final Map<Integer, AtomicBoolean> fetched = new ConcurrentHashMap<>();
     private final LongSupplier nanos;
 
     /// Without a clock: every broker that was heard was heard just now.
@@ -28,6 +30,27 @@ public final class PeerActivity {
         if (last != null) {
             last.setRelease(nanos.getAsLong());
         }
+    }
+
+    /// A follower has sent a fetch.
+    public void fetched(int followerId) {
+        heard(followerId);
+        AtomicBoolean flag = fetched.get(followerId);
+        if (flag != null) {
+            flag.setRelease(true);
+        }
+    }
+
+    /// [#takeFetch] applies to these followers from now on.
+    public void watchFetches(Set<Integer> followerIds) {
+        fetched.keySet().retainAll(followerIds);
+        followerIds.forEach(id -> fetched.computeIfAbsent(id, _ -> new AtomicBoolean()));
+    }
+
+    /// Whether the follower has fetched since the last call.
+    public boolean takeFetch(int followerId) {
+        AtomicBoolean flag = fetched.get(followerId);
+        return flag != null && flag.getAndSet(false);
     }
 
     /// A leader has responded to a fetch. Unlike its own fetches, that shows that it can be reached.

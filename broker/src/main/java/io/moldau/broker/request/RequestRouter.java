@@ -41,10 +41,12 @@ public final class RequestRouter {
 
     private final Map<ApiKey, Route<?>> routes;
     private final RequestMetrics metrics;
+    private final ClientRedirects redirects;
 
-    private RequestRouter(Map<ApiKey, Route<?>> routes, RequestMetrics metrics) {
+    private RequestRouter(Map<ApiKey, Route<?>> routes, RequestMetrics metrics, ClientRedirects redirects) {
         this.routes = routes;
         this.metrics = metrics;
+        this.redirects = redirects;
     }
 
     public static Builder builder() {
@@ -94,6 +96,7 @@ public final class RequestRouter {
 
     /// The second half of [#dispatch].
     public void handle(RequestContext context, Message request) {
+        redirects.onRequest(context, request);
         routeOf(context).handle(context, request, metrics);
     }
 
@@ -115,6 +118,7 @@ public final class RequestRouter {
         private final Map<ApiKey, Route<?>> routes = new EnumMap<>(ApiKey.class);
         private final List<ApiKey> twice = new ArrayList<>();
         private RequestMetrics metrics = RequestMetrics.NONE;
+        private ClientRedirects redirects = new ClientRedirects();
 
         private Builder() {}
 
@@ -131,12 +135,17 @@ public final class RequestRouter {
             return this;
         }
 
+        public Builder redirects(ClientRedirects redirects) {
+            this.redirects = redirects;
+            return this;
+        }
+
         /// @throws IllegalStateException if an API got two handlers
         public RequestRouter build() {
             if (!twice.isEmpty()) {
                 throw new IllegalStateException("more than one handler for " + twice);
             }
-            return new RequestRouter(new EnumMap<>(routes), metrics);
+            return new RequestRouter(new EnumMap<>(routes), metrics, redirects);
         }
     }
 }

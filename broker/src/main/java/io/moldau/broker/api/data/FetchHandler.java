@@ -188,7 +188,7 @@ public final class FetchHandler implements RequestHandler<FetchRequestData> {
         int replicaId = replicaId(context, request);
         if (replicaId >= 0) {
             context.exemptFromQuotas();
-            services.partitions().peerActivity().heard(replicaId);
+            services.partitions().peerActivity().fetched(replicaId);
         }
         // A response that is larger than what others leave of the quota would be held back for ever.
         Allowance quota = context.allowances().fetch();

@@ -1,4 +1,4 @@
-/// Finds brokers that have stopped responding to this one, and reports them to the controller.
+/// Reports brokers that have stopped responding to this one, and notices when this one is isolated.
 @NullMarked
 package io.moldau.broker.component.silence;
 

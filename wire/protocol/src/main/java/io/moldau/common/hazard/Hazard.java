@@ -69,7 +69,9 @@ public enum Hazard {
     /// A controller that is meant to vote does not become a voter, or does not catch up with the leader.
     VOTER_NOT_JOINED(true),
     /// The memory for groups or committed offsets is full, so new ones are refused.
-    GROUP_STATE_REFUSED(false);
+    GROUP_STATE_REFUSED(false),
+    /// A broker has lost the controllers and an in-sync follower, so others may lead its partitions.
+    BROKER_ISOLATED(false);
 
     /// A node describes each raised hazard as a read-only broker setting, `moldau.hazard.KIND.N`, so that a client
     /// finds the hazards of all brokers without knowing their admin listeners.

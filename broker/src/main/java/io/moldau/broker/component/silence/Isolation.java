@@ -1,0 +1,69 @@
+package io.moldau.broker.component.silence;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.IntPredicate;
+
+/// Decides whether other brokers may have taken over the partitions that this one leads: no controller has confirmed
+/// it for a session, and an in-sync follower has stopped fetching. A new leader is one of those followers, so an
+/// outage of the controllers alone is no reason.
+///
+/// Pure: the time comes with each call. Owned by [IsolationComponent].
+final class Isolation {
+
+    /// The broker may still be the leader, so the pauses between redirects double, up to 32 sessions.
+    private static final int MAX_DOUBLINGS = 6;
+
+    /// @param silentFollowers empty unless the broker is isolated
+    /// @param redirect whether clients are to request metadata now
+    record Verdict(List<Integer> silentFollowers, boolean redirect) {
+        static final Verdict CONNECTED = new Verdict(List.of(), false);
+    }
+
+    private final long sessionNanos;
+    private final Map<Integer, Long> fetchedNanos = new HashMap<>();
+    private int redirects;
+    private long nextRedirectNanos;
+
+    Isolation(long sessionNanos) {
+        this.sessionNanos = sessionNanos;
+    }
+
+    /// Whether [#check] needs the followers, which take a scan of all partitions to find.
+    boolean watchesFollowers(long unconfirmedNanos) {
+        return unconfirmedNanos >= sessionNanos / 2;
+    }
+
+    /// @param unconfirmedNanos the time since a controller last responded that this broker is unfenced
+    /// @param followers the in-sync followers of the partitions that it leads
+    /// @param hasFetched whether a follower has fetched since the last call
+    Verdict check(long unconfirmedNanos, Set<Integer> followers, IntPredicate hasFetched, long nowNanos) {
+        if (!watchesFollowers(unconfirmedNanos)) {
+            fetchedNanos.clear();
+            redirects = 0;
+            return Verdict.CONNECTED;
+        }
+        fetchedNanos.keySet().retainAll(followers);
+        for (int follower : followers) {
+            if (hasFetched.test(follower) || !fetchedNanos.containsKey(follower)) {
+                fetchedNanos.put(follower, nowNanos);
+            }
+        }
+        List<Integer> silent = fetchedNanos.entrySet().stream()
+                .filter(it -> nowNanos - it.getValue() >= sessionNanos / 2)
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
+        if (silent.isEmpty()) {
+            return Verdict.CONNECTED;
+        }
+        boolean redirect = redirects == 0 || nowNanos - nextRedirectNanos >= 0;
+        if (redirect) {
+            nextRedirectNanos = nowNanos + (sessionNanos / 2 << Math.min(redirects, MAX_DOUBLINGS));
+            redirects++;
+        }
+        return new Verdict(silent, redirect);
+    }
+}

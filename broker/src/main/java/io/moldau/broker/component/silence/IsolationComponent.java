@@ -1,0 +1,87 @@
+package io.moldau.broker.component.silence;
+
+import io.moldau.broker.component.Component;
+import io.moldau.broker.component.NodeContext;
+import io.moldau.broker.config.ClusterKeys;
+import io.moldau.broker.lifecycle.BrokerRegistrar;
+import io.moldau.broker.replica.PeerActivity;
+import io.moldau.broker.request.ClientRedirects;
+import io.moldau.broker.request.RequestRouter;
+import io.moldau.common.hazard.Hazard;
+import io.moldau.metadata.image.TopicImage;
+import io.moldau.metadata.partition.PartitionRegistration;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+
+/// A leader that was replaced without its knowledge responds to fetches without records and accepts `acks=1`, so its
+/// clients see no error. When [Isolation] suspects that, this raises a hazard and redirects the clients.
+public final class IsolationComponent implements Component {
+
+    private static final long INTERVAL_MS = 1_000;
+
+    private final NodeContext node;
+    private final BrokerRegistrar registrar;
+    private final PeerActivity activity;
+    private final Isolation isolation;
+    private final ClientRedirects redirects = new ClientRedirects();
+
+    public IsolationComponent(NodeContext node, BrokerRegistrar registrar, PeerActivity activity) {
+        this.node = node;
+        this.registrar = registrar;
+        this.activity = activity;
+        this.isolation =
+                new Isolation(TimeUnit.MILLISECONDS.toNanos(node.config().get(ClusterKeys.BROKER_SESSION_TIMEOUT_MS)));
+    }
+
+    @Override
+    public void addRoutes(RequestRouter.Builder routes) {
+        routes.redirects(redirects);
+    }
+
+    @Override
+    public void start() {
+        node.tasks().every(INTERVAL_MS, "isolation check", this::check);
+    }
+
+    private synchronized void check() {
+        long nowNanos = node.time().nanoseconds();
+        long unconfirmedNanos = nowNanos - registrar.confirmedNanos();
+        Set<Integer> followers = isolation.watchesFollowers(unconfirmedNanos) ? inSyncFollowers() : Set.of();
+        activity.watchFetches(followers);
+        Isolation.Verdict verdict = isolation.check(unconfirmedNanos, followers, activity::takeFetch, nowNanos);
+        if (verdict.silentFollowers().isEmpty()) {
+            redirects.end();
+            node.hazards().clear(Hazard.BROKER_ISOLATED, "");
+            return;
+        }
+        if (verdict.redirect()) {
+            redirects.begin(nowNanos);
+        }
+        node.hazards()
+                .raise(
+                        Hazard.BROKER_ISOLATED,
+                        "",
+                        "No controller has confirmed this broker for broker.session.timeout.ms, and its in-sync"
+                                + " followers " + verdict.silentFollowers() + " do not fetch. Other brokers may lead"
+                                + " its partitions, and records that it accepts with acks=1 are then lost. It closes"
+                                + " client connections at intervals, so that clients find the current leaders."
+                                + " Restore its network to the controllers, or start a majority of them.");
+    }
+
+    /// None for a broker that has never served: its metadata can be from its previous run.
+    private Set<Integer> inSyncFollowers() {
+        Set<Integer> followers = new TreeSet<>();
+        if (registrar.ready().isDone()) {
+            for (TopicImage topic : node.image().topics().topics()) {
+                for (PartitionRegistration partition : topic.partitions().values()) {
+                    if (partition.leader() == node.nodeId()) {
+                        followers.addAll(partition.isr());
+                    }
+                }
+            }
+            followers.remove(node.nodeId());
+        }
+        return followers;
+    }
+}
