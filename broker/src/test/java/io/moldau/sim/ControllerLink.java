@@ -39,6 +39,7 @@ final class ControllerLink implements NodeToController, ControllerChannels {
     private final Map<Integer, SimulatedNetwork.Connection> connections = new HashMap<>();
     private final Supplier<MetadataPosition> seen;
     private int maxWaitMs = Integer.MAX_VALUE;
+    private long fetchTimeoutMs = FETCH_TIMEOUT_MS;
     private int active;
     private int followed;
 
@@ -60,9 +61,10 @@ final class ControllerLink implements NodeToController, ControllerChannels {
         this.followed = machine.id() % controllers;
     }
 
-    /// Limits the long poll as a real node does, so that a controller that stays behind is left as soon.
+    /// Limits the long poll as a real node does, so that a controller that stays behind or hangs is left as soon.
     void pollBriefly() {
         maxWaitMs = BRIEF_POLL_MS;
+        fetchTimeoutMs = 2 * BRIEF_POLL_MS;
     }
 
     private <R> CompletableFuture<R> ask(
@@ -77,7 +79,7 @@ final class ControllerLink implements NodeToController, ControllerChannels {
             connection = network.connect(machine, thread, node);
             connections.put(key, connection);
         }
-        return connection.call(what, poll ? FETCH_TIMEOUT_MS : TIMEOUT_MS, (exchange, answer) -> {
+        return connection.call(what, poll ? fetchTimeoutMs : TIMEOUT_MS, (exchange, answer) -> {
             NodeToController controller = local.apply(node);
             if (controller == null) {
                 answer.accept(null, new ApiException(Errors.NOT_CONTROLLER, "no controller"));

@@ -33,8 +33,8 @@ final class Nemesis {
                 });
     }
 
-    void start(long seconds) {
-        active = cluster.scenario().level() > 0;
+    void start() {
+        active = cluster.scenario().level() > 0 && cluster.scenario().family() == Scenario.Family.NEMESIS;
         // The cluster comes into being first.
         scheduler.after(2_500_000_000L, null, "nemesis", this::next);
     }
@@ -248,7 +248,7 @@ final class Nemesis {
     /// Where nothing is forced to the disk a process may end only while the controller is right about
     /// who else has all that is committed, of every partition that the node has a replica of. What all
     /// of them have lost nobody can bring back; and the controller takes every crash for a loss.
-    private boolean mayCrash(SimulatedNode node, SimulatedNode.End end) {
+    boolean mayCrash(SimulatedNode node, SimulatedNode.End end) {
         Scenario scenario = cluster.scenario();
         if (scenario.syncs() || !scenario.isBroker(node.id())) {
             return true;

@@ -98,6 +98,8 @@ public final class Planted {
 
     public static void doNotForce(Object file) {}
 
+    public static void doNotRedirect(Object redirects, long nowNanos) {}
+
     public static boolean joinAtOnce(Object appends, long endOffset) {
         return false;
     }

@@ -365,7 +365,17 @@ enum PlantedBug {
                     "<clinit>",
                     "io/moldau/log/LogConfig$Builder",
                     "delete",
-                    "keepDefault"));
+                    "keepDefault")),
+
+    /// A leader that was replaced without its knowledge keeps its clients.
+    ISOLATED_LEADER_KEEPS_CLIENTS(
+            ServiceChecker.class,
+            new Swap(
+                    "io/moldau/broker/component/silence/IsolationComponent",
+                    "check",
+                    "io/moldau/broker/request/ClientRedirects",
+                    "begin",
+                    "doNotRedirect"));
 
     /// One kind of call.
     ///

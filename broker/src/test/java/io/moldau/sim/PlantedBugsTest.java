@@ -51,7 +51,8 @@ class PlantedBugsTest {
             Map.entry(PlantedBug.MARKER_LOST_BY_COMPACTION, 12L),
             Map.entry(PlantedBug.EMPTY_LAST_LEADER_ELECTED, Operator.FIRST_SEED + 9),
             Map.entry(PlantedBug.UNKNOWN_LOGS_DELETED, Operator.FIRST_SEED + 4),
-            Map.entry(PlantedBug.RETENTION_BEFORE_SETTINGS, Operator.FIRST_SEED + 35));
+            Map.entry(PlantedBug.RETENTION_BEFORE_SETTINGS, Operator.FIRST_SEED + 35),
+            Map.entry(PlantedBug.ISOLATED_LEADER_KEEPS_CLIENTS, LastingFaults.FIRST_SEED + 7));
 
     /// Seeds that have passed without a bug; several bugs share one.
     private static final Set<Long> PASSED = ConcurrentHashMap.newKeySet();

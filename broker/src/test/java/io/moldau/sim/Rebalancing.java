@@ -29,6 +29,9 @@ final class Rebalancing {
     static final int BROKERS = 4;
     static final BalanceSettings SETTINGS = new BalanceSettings(null, 1 << 16, 0, 0, 700, 2_000, 300);
 
+    /// A throttle limits the average over this time, so it can pause for as long after a large fetch.
+    private static final int THROTTLE_WINDOW_SECONDS = 11;
+
     private final SimulatedCluster cluster;
     private final SplittableRandom random;
     private final long endNanos;
@@ -99,7 +102,7 @@ final class Rebalancing {
                 }
             }
         }
-        return Math.ceilDiv(bytes, SETTINGS.maxBytesPerSecond());
+        return bytes == 0 ? 0 : Math.ceilDiv(bytes, SETTINGS.maxBytesPerSecond()) + THROTTLE_WINDOW_SECONDS;
     }
 
     private static long size(SimulatedCluster cluster, int node, TopicPartition partition) {

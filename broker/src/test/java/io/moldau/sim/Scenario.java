@@ -54,7 +54,8 @@ record Scenario(
     enum Family {
         NEMESIS,
         AMBUSH,
-        OPERATOR
+        OPERATOR,
+        LASTING_FAULTS
     }
 
     /// What is forced to the disk.
@@ -97,6 +98,9 @@ record Scenario(
         }
         if (SeedFamily.AMBUSH.isIn(seed)) {
             return drawn.forAmbush();
+        }
+        if (SeedFamily.LASTING_FAULTS.isIn(seed)) {
+            return drawn.forLastingFaults();
         }
         return SeedFamily.OPERATOR.isIn(seed) ? drawn.forOperator() : drawn;
     }
@@ -176,6 +180,28 @@ record Scenario(
                 0,
                 1,
                 Family.OPERATOR);
+    }
+
+    /// The same cluster and clients, and no faults but [LastingFaults].
+    private Scenario forLastingFaults() {
+        return new Scenario(
+                controllers,
+                brokers,
+                combined,
+                topics,
+                partitions,
+                forcing,
+                losesPower,
+                LastingFaults.SECONDS,
+                1,
+                segmentBytes,
+                metadataTail,
+                members,
+                transactors,
+                compacts,
+                shareConsumers,
+                directories,
+                Family.LASTING_FAULTS);
     }
 
     /// How old records are when they are produced. With an operator, older than the default retention allows.

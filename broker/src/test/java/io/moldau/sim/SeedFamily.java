@@ -19,6 +19,8 @@ enum SeedFamily {
     AMBUSH(Ambush.FIRST_SEED, 500_000),
     LOST_QUORUM(LostQuorum.FIRST_SEED, 100_000),
     OPERATOR(Operator.FIRST_SEED, Long.MAX_VALUE),
+    /// Each seed also draws some of the features that do not stop service themselves.
+    LASTING_FAULTS(LastingFaults.FIRST_SEED, 100_000),
     /// Each seed draws two or more of the others: see [#combination].
     COMBINED(700_000, 100_000);
 
@@ -35,6 +37,8 @@ enum SeedFamily {
 
     /// The checkers of the others assume that no committed record is lost.
     private static final List<SeedFamily> WITH_OPERATOR = List.of(REBALANCING, TIERING);
+
+    private static final List<SeedFamily> WITH_LASTING_FAULTS = List.of(BACKUPS, WORK_QUEUES, REBALANCING, TIERING);
 
     private final long firstSeed;
     private final long seeds;
@@ -58,18 +62,35 @@ enum SeedFamily {
 
     /// Whether the seed is of this family, or combines it with others.
     boolean isIn(long seed) {
-        SeedFamily family = of(seed);
-        return family == this || (family == COMBINED && combination(seed).contains(this));
+        return of(seed) == this || combination(seed).contains(this);
     }
 
     /// For people.
     static String describe(long seed) {
-        return of(seed) == COMBINED ? COMBINED + " " + combination(seed) : of(seed).toString();
+        Set<SeedFamily> drawn = combination(seed);
+        return of(seed) + (drawn.isEmpty() ? "" : " " + drawn);
     }
 
-    /// What a seed of [#COMBINED] draws.
+    /// The other families that the seed draws.
     static Set<SeedFamily> combination(long seed) {
-        var random = new SplittableRandom(~seed);
+        return switch (of(seed)) {
+            case COMBINED -> drawCombined(new SplittableRandom(~seed));
+            case LASTING_FAULTS -> drawForLastingFaults(new SplittableRandom(~seed));
+            default -> Set.of();
+        };
+    }
+
+    private static Set<SeedFamily> drawForLastingFaults(SplittableRandom random) {
+        Set<SeedFamily> drawn = EnumSet.noneOf(SeedFamily.class);
+        for (SeedFamily feature : WITH_LASTING_FAULTS) {
+            if (random.nextInt(4) == 0) {
+                drawn.add(feature);
+            }
+        }
+        return drawn;
+    }
+
+    private static Set<SeedFamily> drawCombined(SplittableRandom random) {
         boolean hasOperator = random.nextInt(4) == 0;
         Set<SeedFamily> drawn = EnumSet.noneOf(SeedFamily.class);
         while (drawn.size() < 2) {

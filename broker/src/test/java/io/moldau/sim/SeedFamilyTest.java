@@ -25,8 +25,12 @@ class SeedFamilyTest {
                         .filter(feature::isIn)
                         .boxed()
                         .flatMap(seed -> SeedFamily.combination(seed).stream()))
-                .containsAll(EnumSet.complementOf(
-                        EnumSet.of(SeedFamily.NEMESIS, SeedFamily.AMBUSH, SeedFamily.OPERATOR, SeedFamily.COMBINED)));
+                .containsAll(EnumSet.complementOf(EnumSet.of(
+                        SeedFamily.NEMESIS,
+                        SeedFamily.AMBUSH,
+                        SeedFamily.OPERATOR,
+                        SeedFamily.LASTING_FAULTS,
+                        SeedFamily.COMBINED)));
     }
 
     @ParameterizedTest

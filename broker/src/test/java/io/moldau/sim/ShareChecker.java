@@ -71,6 +71,10 @@ final class ShareChecker {
         of(id).confirmed.or(offsets);
     }
 
+    int confirmedCount(TopicIdPartition id) {
+        return of(id).confirmed.cardinality();
+    }
+
     /// The first record that the group still has to settle, null if there is none.
     @Nullable
     String complaint(TopicIdPartition id) {

@@ -12,7 +12,9 @@ import io.moldau.wire.protocol.ApiKey;
 import io.moldau.wire.protocol.Message;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -28,6 +30,7 @@ abstract class SimulatedClient extends Machine {
     private final SplittableRandom random;
     private final SimulatedExecutor thread;
     private final Map<Integer, SimulatedNetwork.Connection> connections = new HashMap<>();
+    private final Set<Integer> disconnected = new HashSet<>();
     private MetadataImage image = MetadataImage.EMPTY;
     private boolean asking;
 
@@ -61,6 +64,11 @@ abstract class SimulatedClient extends Machine {
     private SimulatedNetwork.Connection connection(int node) {
         SimulatedNetwork.Connection connection = connections.get(node);
         if (connection == null || !connection.isOpen()) {
+            if (connection != null) {
+                // As real clients do after a disconnect. Later, because this may be such a request.
+                disconnected.add(node);
+                later(0, "metadata", this::refreshMetadata);
+            }
             connection = cluster.network().connect(this, thread, node);
             connections.put(node, connection);
         }
@@ -115,7 +123,7 @@ abstract class SimulatedClient extends Machine {
             return;
         }
         asking = true;
-        int node = cluster.randomBroker(random);
+        int node = metadataSource();
         this.<MetadataImage>ask(node, "metadata", process -> {
                     SimulatedNode.Broker broker = process.broker();
                     return broker == null
@@ -124,11 +132,27 @@ abstract class SimulatedClient extends Machine {
                 })
                 .whenComplete((answer, failure) -> {
                     asking = false;
+                    if (answer == null) {
+                        disconnected.add(node);
+                    }
                     // A client keeps what is newer, by the leader epochs.
                     if (answer != null && answer.offset() > image.offset()) {
                         image = answer;
                     }
                 });
+    }
+
+    /// Like a real client, it prefers brokers whose connections have not failed. It forgets that now and then, so that
+    /// it does not stay with one that has outdated metadata.
+    private int metadataSource() {
+        int node = cluster.randomBroker(random);
+        while (disconnected.contains(node)) {
+            if (random.nextInt(20) == 0) {
+                disconnected.clear();
+            }
+            node = cluster.randomBroker(random);
+        }
+        return node;
     }
 
     final @Nullable PartitionRegistration registration(TopicIdPartition partition) {

@@ -65,6 +65,7 @@ final class SimulatedCluster {
     private final Nemesis nemesis;
     private final @Nullable Operator operator;
     private final @Nullable LostQuorum lostQuorum;
+    private final @Nullable LastingFaults lastingFaults;
     private @Nullable SimulatedNode spare;
     private boolean quorumScheduled;
     private @Nullable SimulationFailure failure;
@@ -89,6 +90,8 @@ final class SimulatedCluster {
         this.nemesis = new Nemesis(this);
         this.operator = scenario.family() == Scenario.Family.OPERATOR ? new Operator(this) : null;
         this.lostQuorum = LostQuorum.isIn(seed) ? new LostQuorum(this) : null;
+        this.lastingFaults =
+                scenario.family() == Scenario.Family.LASTING_FAULTS ? new LastingFaults(this, nemesis) : null;
         log.note(null, "scenario", scenario.toString(), seed);
     }
 
@@ -301,12 +304,17 @@ final class SimulatedCluster {
         if (scenario.family() == Scenario.Family.AMBUSH) {
             new Ambush(this).start(seed);
         }
+        if (lastingFaults != null) {
+            lastingFaults.start();
+        }
         if (lostQuorum != null) {
             lostQuorum.start();
         }
         if (Rebalancing.isIn(seed)) {
             new Rebalancing(this, scenario.faultSeconds()).start();
-            new SafeStops(this).start();
+            if (lastingFaults == null) {
+                new SafeStops(this).start();
+            }
         }
         if (Backups.isIn(seed)) {
             new Backups(this).start();
@@ -315,7 +323,7 @@ final class SimulatedCluster {
             undeletes = new Undeletes(this);
             undeletes.start();
         }
-        nemesis.start(scenario.faultSeconds());
+        nemesis.start();
         if (advance(scenario.faultSeconds(), () -> undeletes != null && undeletes.hasReclaimed())) {
             return;
         }
@@ -563,7 +571,37 @@ final class SimulatedCluster {
                 members.add(member);
                 member.start();
             }
+            if (lastingFaults != null) {
+                watchClients(new ServiceChecker(this, lastingFaults), partitions);
+            }
         });
+    }
+
+    private void watchClients(ServiceChecker service, List<TopicIdPartition> partitions) {
+        for (SimulatedProducer producer : producers) {
+            partitions.forEach(it -> service.watch(producer.name(), it, () -> producer.acknowledged(it)));
+        }
+        for (SimulatedConsumer consumer : consumers) {
+            if (consumer.isCommittedOnly()) {
+                service.watch(consumer.name(), consumer::position);
+            } else {
+                service.watch(consumer.name(), consumer.partition(), consumer::position);
+            }
+        }
+        committers.forEach(committer -> service.watch(committer.name(), committer::progress));
+        if (!members.isEmpty()) {
+            service.watch(
+                    "the group",
+                    () -> members.stream().mapToInt(SimulatedMember::commits).sum());
+        }
+        if (!transactors.isEmpty()) {
+            service.watch("the transactional producers", checks.transactions()::reportedEnds);
+        }
+        if (!shareConsumers.isEmpty()) {
+            partitions.forEach(it -> service.watch(
+                    "the share group in " + it.topicPartition(),
+                    () -> checks.shares().confirmedCount(it)));
+        }
     }
 
     /// New consumers read each partition from its beginning, at both isolation levels.

@@ -38,6 +38,10 @@ final class SimulatedConsumer extends SimulatedClient {
         return position;
     }
 
+    boolean isCommittedOnly() {
+        return committedOnly;
+    }
+
     TopicIdPartition partition() {
         return partition;
     }

@@ -51,6 +51,7 @@ final class SimulatedNetwork {
 
     private final Set<Connection> connections = new LinkedHashSet<>();
     private final Map<Requests, Hold> holds = new HashMap<>();
+    private boolean handshakes;
     private double resetProbability;
     private double slowProbability;
     private double stallProbability;
@@ -66,6 +67,12 @@ final class SimulatedNetwork {
 
     void cut(int from, int to) {
         cuts.add(new Link(from, to));
+    }
+
+    /// From now on a new connection needs both directions, as TCP's handshake does. Otherwise requests keep arriving
+    /// without responses, which tests safety harder than a real network could, but no failure detector expects.
+    void requireHandshakes() {
+        handshakes = true;
     }
 
     void heal(int from, int to) {
@@ -187,6 +194,10 @@ final class SimulatedNetwork {
                 scheduler.at(at, null, "packet", () -> arrive(from, target, arrival));
             }
 
+            private boolean isBlocked(int from, int target) {
+                return isCut(from, target) || (handshakes && server == null && isCut(target, from));
+            }
+
             private void arrive(int from, int target, Runnable arrival) {
                 if (broken) {
                     return;
@@ -195,7 +206,7 @@ final class SimulatedNetwork {
                     held.addLast(arrival);
                     return;
                 }
-                if (isCut(from, target)) {
+                if (isBlocked(from, target)) {
                     held.addLast(arrival);
                     retransmit(from, target, 50_000_000);
                     return;
@@ -213,7 +224,7 @@ final class SimulatedNetwork {
                         held.clear();
                         return;
                     }
-                    if (isCut(from, target)) {
+                    if (isBlocked(from, target)) {
                         retransmit(from, target, Math.min(2 * delay, 400_000_000));
                         return;
                     }
@@ -280,6 +291,7 @@ final class SimulatedNetwork {
         private @Nullable Server server;
         private @Nullable SimulatedExecutor serverThread;
         private int serverLife;
+        private long acceptedNanos;
 
         Connection(Machine client, SimulatedExecutor thread, int to) {
             this.client = client;
@@ -334,6 +346,7 @@ final class SimulatedNetwork {
             if (server == null && now != null) {
                 server = now;
                 serverLife = now.machine().life();
+                acceptedNanos = now.machine().nanoseconds();
                 serverThread = now.newConnectionThread();
             }
             if (now == null || now != server || now.machine().life() != serverLife || serverThread == null) {
@@ -461,6 +474,11 @@ final class SimulatedNetwork {
             } else {
                 connection.whenGone.add(action);
             }
+        }
+
+        /// On the server's clock.
+        long connectedNanos() {
+            return connection.acceptedNanos;
         }
 
         void forget(Runnable action) {

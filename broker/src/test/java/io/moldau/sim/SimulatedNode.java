@@ -49,6 +49,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -97,6 +98,10 @@ final class SimulatedNode extends Machine {
     @Nullable
     Process process() {
         return process;
+    }
+
+    Process running() {
+        return Objects.requireNonNull(process);
     }
 
     boolean isRunning() {
@@ -395,8 +400,8 @@ final class SimulatedNode extends Machine {
                     scenario.controllers(),
                     cluster::controllerAt,
                     seen::position);
-            if (scenario.family() == Scenario.Family.OPERATOR) {
-                // How soon a broker finds the controller that refuses it depends on this.
+            if (scenario.family() == Scenario.Family.OPERATOR || scenario.family() == Scenario.Family.LASTING_FAULTS) {
+                // It decides how soon a broker finds the controller that refuses it, or leaves an unreachable one.
                 link.pollBriefly();
             }
             return new Platform(

@@ -53,6 +53,7 @@ final class SimulatedProducer extends SimulatedClient {
         private final TopicIdPartition partition;
         private final ArrayDeque<Batch> batches = new ArrayDeque<>();
         private int next;
+        private int acknowledged;
         private int inFlight;
         private boolean retrying;
 
@@ -110,6 +111,13 @@ final class SimulatedProducer extends SimulatedClient {
 
     boolean isDone() {
         return stopped && lanes.stream().allMatch(lane -> lane.batches.isEmpty());
+    }
+
+    int acknowledged(TopicIdPartition partition) {
+        return lanes.stream()
+                .filter(lane -> lane.partition.equals(partition))
+                .mapToInt(lane -> lane.acknowledged)
+                .sum();
     }
 
     String waitsFor() {
@@ -237,6 +245,7 @@ final class SimulatedProducer extends SimulatedClient {
     private void acknowledged(Lane lane, Batch batch, int leader, long baseOffset) {
         before(lane, batch).forEach(earlier -> earlier.laterAcknowledged = true);
         lane.batches.remove(batch);
+        lane.acknowledged += batch.count;
         cluster()
                 .log()
                 .note(

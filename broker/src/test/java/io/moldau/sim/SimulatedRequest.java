@@ -22,6 +22,7 @@ final class SimulatedRequest implements RequestContext {
     private final BiConsumer<@Nullable ByteBuffer, @Nullable Throwable> answer;
     private @Nullable Runnable giveUp;
     private boolean answered;
+    private boolean closing;
 
     SimulatedRequest(
             SimulatedNetwork.Exchange exchange,
@@ -104,9 +105,16 @@ final class SimulatedRequest implements RequestContext {
         // From another thread the answer takes the way over the connection's own.
         ByteBuffer bytes = Encoded.of(response, version);
         if (inExecutor()) {
-            answer.accept(bytes, null);
+            send(bytes);
         } else {
-            exchange.thread().execute(() -> answer.accept(bytes, null));
+            exchange.thread().execute(() -> send(bytes));
+        }
+    }
+
+    private void send(ByteBuffer response) {
+        answer.accept(response, null);
+        if (closing) {
+            exchange.disconnect();
         }
     }
 
@@ -119,6 +127,16 @@ final class SimulatedRequest implements RequestContext {
     public void disconnect(String reason) {
         end();
         exchange.disconnect();
+    }
+
+    @Override
+    public long connectedNanos() {
+        return exchange.connectedNanos();
+    }
+
+    @Override
+    public void closeAfterResponse(String reason) {
+        closing = true;
     }
 
     @Override

@@ -141,6 +141,12 @@ class SimulationTest {
         assertHold(SeedFamily.COMBINED.firstSeed(), Long.getLong("moldau.combined.seeds", LONG ? 200 : 4));
     }
 
+    @Test
+    void clientsAreServedWhileFaultsLast() throws Exception {
+        assertThat(assertHold(LastingFaults.FIRST_SEED, Long.getLong("moldau.lasting.seeds", LONG ? 100 : 4)))
+                .contains("lasting fault");
+    }
+
     /// @return the kinds of events that happened
     private Set<String> assertHold(long first, long count) throws Exception {
         return SeedRun.assertHold(scratch, first, seed -> seed < first + count);

@@ -92,6 +92,8 @@ final class TransactionChecker {
     /// The transaction whose offset was found committed last, or that ended so.
     private final Map<String, Integer> offsets = new HashMap<>();
 
+    private int reportedEnds;
+
     TransactionChecker(SimulatedCluster cluster) {
         this.cluster = cluster;
     }
@@ -177,7 +179,13 @@ final class TransactionChecker {
     /// A producer was told that its transaction has ended as it asked.
     void told(Transaction transaction, boolean committed) {
         transaction.told = committed;
+        reportedEnds++;
         ended(transaction, committed, "its producer");
+    }
+
+    /// How many commits and aborts were confirmed to producers.
+    int reportedEnds() {
+        return reportedEnds;
     }
 
     private void ended(Transaction transaction, boolean committed, Object where) {

@@ -1,0 +1,115 @@
+package io.moldau.sim;
+
+import io.moldau.common.TopicIdPartition;
+import io.moldau.metadata.image.TopicImage;
+import io.moldau.metadata.partition.PartitionRegistration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Clients are served while [LastingFaults] last, without an operator. That is required of a partition if
+/// `min.insync.replicas` of its replicas have no fault and reach each other and the active controller.
+final class ServiceChecker {
+
+    /// Five sessions: a controller's handover, a fencing, and the timeouts of requests that went to the faulty node.
+    static final long LIMIT_SECONDS = 15;
+
+    private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private static final class Service {
+        private final String name;
+        private final LongSupplier progress;
+        private final BooleanSupplier possible;
+        private long last;
+        private long waitingSince;
+
+        Service(String name, LongSupplier progress, BooleanSupplier possible) {
+            this.name = name;
+            this.progress = progress;
+            this.possible = possible;
+        }
+    }
+
+    private final SimulatedCluster cluster;
+    private final LastingFaults faults;
+    private final List<Service> services = new ArrayList<>();
+
+    ServiceChecker(SimulatedCluster cluster, LastingFaults faults) {
+        this.cluster = cluster;
+        this.faults = faults;
+        look();
+    }
+
+    /// @param progress grows while the client is served
+    void watch(String name, TopicIdPartition partition, LongSupplier progress) {
+        services.add(new Service(
+                name + " in " + partition.topicPartition(),
+                progress,
+                () -> canServe(cluster.checks().metadata().image().topics().partition(partition.topicPartition()))));
+    }
+
+    /// For clients that also need coordinators.
+    void watch(String name, LongSupplier progress) {
+        services.add(new Service(name, progress, this::canServeAll));
+    }
+
+    /// Leaders must reach each other, and only one broker is relieved of its leaderships for a broken link.
+    private boolean canServeAll() {
+        List<SimulatedNode> brokers = cluster.nodes().stream()
+                .filter(node -> cluster.scenario().isBroker(node.id()) && isUsable(node))
+                .toList();
+        long brokenLinks = brokers.stream()
+                .flatMap(one -> brokers.stream()
+                        .filter(other ->
+                                one.id() < other.id() && !cluster.network().connects(one, other.id())))
+                .count();
+        return brokenLinks <= 1
+                && cluster.checks().metadata().image().topics().topics().stream()
+                        .map(TopicImage::partitions)
+                        .allMatch(partitions -> partitions.values().stream().allMatch(this::canServe));
+    }
+
+    private void look() {
+        long now = cluster.scheduler().now();
+        if (now >= TimeUnit.SECONDS.toNanos(LastingFaults.SECONDS)) {
+            return;
+        }
+        for (Service service : services) {
+            long progress = service.progress.getAsLong();
+            if (progress != service.last || !service.possible.getAsBoolean()) {
+                service.last = progress;
+                service.waitingSince = now;
+            } else if (now - Math.max(service.waitingSince, faults.lastFaultNanos())
+                    > TimeUnit.SECONDS.toNanos(LIMIT_SECONDS)) {
+                cluster.fail(service.name + " has not been served for " + LIMIT_SECONDS + " s", null);
+            }
+        }
+        cluster.scheduler().after(INTERVAL_NANOS, null, "service check", this::look);
+    }
+
+    private boolean canServe(@Nullable PartitionRegistration partition) {
+        if (partition == null) {
+            return false;
+        }
+        List<SimulatedNode> usable = partition.replicas().stream()
+                .map(cluster::node)
+                .filter(this::isUsable)
+                .toList();
+        // With two in sync as the minimum, one pair is enough.
+        return usable.stream()
+                .anyMatch(one -> usable.stream()
+                        .anyMatch(other -> one != other && cluster.network().connects(one, other.id())));
+    }
+
+    /// An unfit controller must be replaced, so the link to it is no excuse.
+    private boolean isUsable(SimulatedNode broker) {
+        int controller = cluster.quorum().leader();
+        return !faults.isFaulty(broker.id())
+                && (controller < 0
+                        || faults.isUnfitController(controller)
+                        || cluster.network().connects(broker, controller));
+    }
+}
