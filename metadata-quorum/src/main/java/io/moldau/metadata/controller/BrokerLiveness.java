@@ -425,10 +425,19 @@ final class BrokerLiveness {
                     List<MetadataRecord> records = unreachable.plan(image.cluster(), accepted, time.nanoseconds());
                     return ControllerResult.of(records, records);
                 },
-                records -> records.forEach(record -> LOG.warn(
-                        "the reachability of a broker has changed: broker={} reachable={}",
+                records -> records.forEach(record -> reachabilityChanged(
                         record.getBrokerMode().getBrokerId(),
                         !record.getBrokerMode().getUnreachable())));
+    }
+
+    private void reachabilityChanged(int brokerId, boolean reachable) {
+        LOG.warn("the reachability of a broker has changed: broker={} reachable={}", brokerId, reachable);
+        MetadataImage image = queue.image();
+        if (!reachable
+                && image.cluster().broker(brokerId) instanceof BrokerRegistration broker
+                && unreachable.blocksEligibleReplicas(image, brokerId)) {
+            fence(brokerId, broker.epoch(), "it is unreachable, and its followers have left the ISR");
+        }
     }
 
     // ---- Brokers that may have crashed.

@@ -2,6 +2,7 @@ package io.moldau.metadata.controller;
 
 import io.moldau.metadata.image.BrokerMode;
 import io.moldau.metadata.image.ClusterImage;
+import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.message.ReportSilenceRequest;
 import io.moldau.metadata.record.MetadataRecord;
 import java.util.ArrayList;
@@ -15,7 +16,7 @@ import java.util.stream.Stream;
 ///
 /// That takes two witnesses: a follower that gets no response, and a failed connection of this controller. The
 /// controller trusts its own only if it connects to that follower and to at least half of the brokers, which also
-/// bounds how many are marked. The mode fences nothing and shrinks no ISR; it only moves leadership to in-sync
+/// bounds how many are marked. The mode itself fences nothing and shrinks no ISR; it moves leadership to in-sync
 /// replicas, and ends once the broker accepts a connection and no link to it is reported.
 ///
 /// Transactions and share groups need a link between any two leaders. So if the controller connects to both ends of
@@ -107,6 +108,21 @@ final class UnreachableBrokers {
             records.add(cluster.mode(suspect).withUnreachable(true).toRecord(suspect));
         }
         return records;
+    }
+
+    /// Whether the broker is the only in-sync replica of a partition that two eligible replicas could serve without
+    /// it, and both report it. The mode cannot move that leadership, but a fencing does. The followers leave the ISR
+    /// first if the controllers were unavailable when the fault began.
+    boolean blocksEligibleReplicas(MetadataImage image, int brokerId) {
+        ClusterImage cluster = image.cluster();
+        return image.topics().topics().stream()
+                .flatMap(topic -> topic.partitions().values().stream())
+                .filter(partition -> partition.leader() == brokerId && partition.isr().size() == 1)
+                .anyMatch(partition -> partition.elr().stream()
+                                .filter(id -> cluster.isActive(id) && !cluster.mode(id).unreachable())
+                                .filter(id -> reports.get(id) instanceof Report report && report.leaders().contains(brokerId))
+                                .count()
+                        >= 2);
     }
 
     private List<BrokenLink> brokenLinks(Map<Integer, Boolean> accepted) {

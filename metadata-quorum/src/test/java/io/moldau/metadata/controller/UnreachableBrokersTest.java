@@ -2,8 +2,12 @@ package io.moldau.metadata.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.common.Uuid;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.message.ReportSilenceRequest;
+import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.metadata.record.PartitionRecord;
+import io.moldau.metadata.record.TopicRecord;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -96,6 +100,37 @@ class UnreachableBrokersTest {
         assertThat(round(3)).containsExactly(2);
         assertThat(round(0, 1, 2, 3)).isEmpty();
         assertThat(brokers.beginRound(image.cluster(), nowNanos)).isFalse();
+    }
+
+    /// With one eligible replica a failover would restore no writes, and would discard those with acks=1.
+    @Test
+    void aLeaderWithoutInSyncFollowersIsFencedOnlyIfTwoEligibleReplicasCanServe() {
+        report(1, 0);
+        report(2, 0);
+        assertThat(blocks(List.of(0), List.of(1, 2))).isTrue();
+        assertThat(blocks(List.of(0), List.of(1, 3))).isFalse();
+        assertThat(blocks(List.of(0), List.of(1))).isFalse();
+        assertThat(blocks(List.of(0, 3), List.of(1, 2))).isFalse();
+
+        report(1, 0, 2);
+        assertThat(round(0, 1, 3)).containsExactly(2);
+        assertThat(blocks(List.of(0), List.of(1, 2))).isFalse();
+    }
+
+    private boolean blocks(List<Integer> isr, List<Integer> eligible) {
+        var id = MetadataRecords.id(new Uuid(70, 70));
+        MetadataImage withTopic = TestImages.apply(
+                image,
+                List.of(
+                        MetadataRecords.of(TopicRecord.newBuilder().setName("t").setTopicId(id).build()),
+                        MetadataRecords.of(PartitionRecord.newBuilder()
+                                .setTopicId(id)
+                                .addAllReplicas(List.of(0, 1, 2, 3))
+                                .addAllDirectories(MetadataRecords.ids(IntStream.range(0, 4).mapToObj(broker -> new Uuid(60, broker)).toList()))
+                                .addAllIsr(isr)
+                                .addAllEligibleLeaderReplicas(eligible)
+                                .build())));
+        return brokers.blocksEligibleReplicas(withTopic, 0);
     }
 
     private void report(int follower, Integer... leaders) {
