@@ -7,10 +7,14 @@ import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.partition.PartitionRegistration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
 /// What the metadata says of the brokers that followers run on.
-public record FollowerBrokers(Supplier<MetadataImage> image) implements LeaderState.Eligibility {
+///
+/// @param hasFetchedSinceFencing a broker that hangs can still send heartbeats, and its old position at an idle
+///     partition would let it rejoin the ISR
+public record FollowerBrokers(Supplier<MetadataImage> image, IntPredicate hasFetchedSinceFencing) implements LeaderState.Eligibility {
     private static final long LAG_WITHOUT_ROOM_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     @Override
@@ -21,7 +25,7 @@ public record FollowerBrokers(Supplier<MetadataImage> image) implements LeaderSt
     @Override
     public boolean isEligible(int brokerId, long brokerEpoch) {
         BrokerRegistration broker = image.get().cluster().broker(brokerId);
-        return broker != null && broker.isActive() && broker.epoch() == brokerEpoch;
+        return broker != null && broker.isActive() && broker.epoch() == brokerEpoch && hasFetchedSinceFencing.test(brokerId);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.moldau.broker.replica;
 
+import io.moldau.metadata.image.ClusterImage;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -14,6 +15,7 @@ public final class PeerActivity {
     private final Map<Integer, AtomicLong> heardNanos = new ConcurrentHashMap<>();
     private final Map<Integer, AtomicLong> respondedNanos = new ConcurrentHashMap<>();
     private final Map<Integer, AtomicBoolean> fetched = new ConcurrentHashMap<>();
+    private final Set<Integer> silentSinceFencing = ConcurrentHashMap.newKeySet();
     private final LongSupplier nanos;
 
     /// Without a clock: every broker that was heard was heard just now.
@@ -35,10 +37,27 @@ public final class PeerActivity {
     /// A follower has sent a fetch.
     public void fetched(int followerId) {
         heard(followerId);
+        if (!silentSinceFencing.isEmpty()) {
+            silentSinceFencing.remove(followerId);
+        }
         AtomicBoolean flag = fetched.get(followerId);
         if (flag != null) {
             flag.setRelease(true);
         }
+    }
+
+    /// @param cluster in which the registration of this broker has changed
+    void onChanged(int brokerId, ClusterImage cluster) {
+        if (cluster.broker(brokerId) == null) {
+            silentSinceFencing.remove(brokerId);
+        } else if (!cluster.isUnfenced(brokerId)) {
+            silentSinceFencing.add(brokerId);
+        }
+    }
+
+    /// False if the position that this broker knows of the follower is from before its last fencing.
+    public boolean hasFetchedSinceFencing(int followerId) {
+        return !silentSinceFencing.contains(followerId);
     }
 
     /// [#takeFetch] applies to these followers from now on.

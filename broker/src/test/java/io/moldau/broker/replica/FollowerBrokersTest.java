@@ -37,10 +37,32 @@ class FollowerBrokersTest {
                                         MetadataRecords.ids(List.of(new Uuid(60, 0), replacedDisk, new Uuid(60, 2))))
                                 .build())));
 
-        LeaderState.Eligibility followers = new FollowerBrokers(() -> image).of(new TopicPartition("t", 0));
+        LeaderState.Eligibility followers = new FollowerBrokers(() -> image, _ -> true).of(new TopicPartition("t", 0));
 
         assertThat(followers.isEligible(1, 101)).isFalse();
         assertThat(followers.isEligible(2, 102)).isTrue();
+    }
+
+    @Test
+    void aFollowerIsNotEligibleUntilItFetchesAfterItsFencing() {
+        MetadataImage unfenced = TestImages.withBrokers(3);
+        MetadataImage fenced = TestImages.apply(
+                unfenced,
+                List.of(MetadataRecords.of(BrokerRegistrationChangeRecord.newBuilder()
+                        .setBrokerId(1)
+                        .setBrokerEpoch(101)
+                        .setFenced(true)
+                        .build())));
+        var activity = new PeerActivity();
+        var followers = new FollowerBrokers(() -> unfenced, activity::hasFetchedSinceFencing);
+
+        activity.onChanged(1, fenced.cluster());
+        activity.onChanged(1, unfenced.cluster());
+        assertThat(followers.isEligible(1, 101)).isFalse();
+        assertThat(followers.isEligible(2, 102)).isTrue();
+
+        activity.fetched(1);
+        assertThat(followers.isEligible(1, 101)).isTrue();
     }
 
     /// Its log cannot be read for a report, so an election would wait for it as long as it hangs.
@@ -72,7 +94,7 @@ class FollowerBrokersTest {
                                 .addFullLogDirs(MetadataRecords.id(new Uuid(60, 1)))
                                 .build())));
 
-        LeaderState.Eligibility followers = new FollowerBrokers(() -> image).of(new TopicPartition("t", 0));
+        LeaderState.Eligibility followers = new FollowerBrokers(() -> image, _ -> true).of(new TopicPartition("t", 0));
 
         assertThat(followers.absenceDelayNanos(1)).isEqualTo(AbsentFollowers.LONG_DELAY_NANOS);
         assertThat(followers.absenceDelayNanos(2)).isEqualTo(AbsentFollowers.NEVER);
