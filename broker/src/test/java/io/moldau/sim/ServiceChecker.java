@@ -91,7 +91,7 @@ final class ServiceChecker {
     }
 
     private boolean canServe(@Nullable PartitionRegistration partition) {
-        if (partition == null) {
+        if (partition == null || isKnownOutage(partition)) {
             return false;
         }
         List<SimulatedNode> usable = partition.replicas().stream()
@@ -102,6 +102,14 @@ final class ServiceChecker {
         return usable.stream()
                 .anyMatch(one -> usable.stream()
                         .anyMatch(other -> one != other && cluster.network().connects(one, other.id())));
+    }
+
+    /// A fault that `brokers.md` states: the election of a `flushed` topic prefers the longest log, so an unreachable
+    /// leader returns if its followers had left the ISR.
+    private boolean isKnownOutage(PartitionRegistration partition) {
+        return cluster.scenario().forcing() == Scenario.Forcing.COMMITS
+                && partition.isr().size() == 1
+                && cluster.checks().metadata().image().cluster().mode(partition.leader()).unreachable();
     }
 
     /// An unfit controller must be replaced, so the link to it is no excuse.
