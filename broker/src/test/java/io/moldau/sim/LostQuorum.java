@@ -15,8 +15,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -118,7 +120,7 @@ final class LostQuorum {
         if (!stale.isEmpty() && random.nextInt(3) > 0) {
             sources.add(new RecoverySource("survivor", RecoverySource.Kind.CONTROLLER, survivor, stale, 0, ""));
             // As --without-copies, where that loses only leaders, ISRs and registrations.
-            if (placement(stale).equals(placement(lost))) {
+            if (placement(stale).equals(placement(lost)) && tiered(stale).equals(tiered(lost))) {
                 cluster.log().note(null, "stale source", "", stale.offset(), lost.offset());
                 return sources;
             }
@@ -142,6 +144,19 @@ final class LostQuorum {
         Map<String, List<Integer>> all = new HashMap<>();
         for (TopicImage topic : image.topics().topics()) {
             topic.partitions().forEach((id, partition) -> all.put(topic.id() + "-" + id, partition.replicas()));
+        }
+        return all;
+    }
+
+    /// Metadata from before a partition's first upload loses its tier, as `tiered-storage.md` states.
+    private static Set<String> tiered(MetadataImage image) {
+        Set<String> all = new HashSet<>();
+        for (TopicImage topic : image.topics().topics()) {
+            image.tiers().pointers(topic.id()).forEach((id, pointer) -> {
+                if (pointer.hasRecords()) {
+                    all.add(topic.id() + "-" + id);
+                }
+            });
         }
         return all;
     }

@@ -169,7 +169,7 @@ final class Nemesis {
                 brokers.add(random.nextInt(brokers.size() + 1), node.id());
             }
         }
-        int replicas = random.nextInt(4) == 0 ? Scenario.MIN_IN_SYNC : Scenario.REPLICAS;
+        int replicas = random.nextInt(4) == 0 ? cluster.redundancy().minInSync() : cluster.redundancy().replicas();
         cluster.admin().reassign(it.id().topicPartition(), List.copyOf(brokers.subList(0, replicas)));
     }
 

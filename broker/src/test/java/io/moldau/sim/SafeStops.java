@@ -101,8 +101,8 @@ final class SafeStops extends SimulatedClient {
         }
     }
 
-    private static boolean needsOne(PartitionRegistration partition, List<Integer> two) {
-        return partition.replicas().size() - two.size() < Scenario.MIN_IN_SYNC
+    private boolean needsOne(PartitionRegistration partition, List<Integer> two) {
+        return partition.replicas().size() - two.size() < cluster().redundancy().minInSync()
                 && partition.isr().containsAll(two);
     }
 }

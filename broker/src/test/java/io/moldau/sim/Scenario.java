@@ -72,8 +72,6 @@ record Scenario(
         compacts = compacts && members > 0;
     }
 
-    static final int REPLICAS = 3;
-    static final int MIN_IN_SYNC = 2;
     static final int GROUP_PARTITIONS = 2;
     static final int TRANSACTION_PARTITIONS = 2;
 
@@ -142,7 +140,7 @@ record Scenario(
     private Scenario forAmbush() {
         return new Scenario(
                 controllers,
-                REPLICAS,
+                Redundancy.USUAL.replicas(),
                 false,
                 1,
                 1,
@@ -261,6 +259,6 @@ record Scenario(
                     .fileDeleteDelayMs(1_000);
         }
         return new TopicSettings(
-                log.build(), MIN_IN_SYNC, forcing == Forcing.COMMITS ? Durability.FLUSHED : Durability.REPLICATED);
+                log.build(), Redundancy.of(seed).minInSync(), forcing == Forcing.COMMITS ? Durability.FLUSHED : Durability.REPLICATED);
     }
 }

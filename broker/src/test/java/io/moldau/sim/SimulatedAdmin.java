@@ -334,11 +334,11 @@ final class SimulatedAdmin extends SimulatedClient {
         var topic = new CreatableTopic()
                 .setName(create.topic())
                 .setNumPartitions(create.partitions())
-                .setReplicationFactor((short) Scenario.REPLICAS);
+                .setReplicationFactor((short) cluster().redundancy().replicas());
         topic.configs()
                 .add(new CreatableTopicConfig()
                         .setName("min.insync.replicas")
-                        .setValue(Integer.toString(Scenario.MIN_IN_SYNC)));
+                        .setValue(Integer.toString(cluster().redundancy().minInSync())));
         if (WorkQueues.isIn(cluster().seed()) && !Scenario.isInternal(create.topic())) {
             WorkQueues.topicSettings(create.topic(), cluster().scenario())
                     .forEach((name, value) -> topic.configs()

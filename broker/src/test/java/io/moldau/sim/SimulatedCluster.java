@@ -105,6 +105,10 @@ final class SimulatedCluster {
         return scenario;
     }
 
+    Redundancy redundancy() {
+        return Redundancy.of(seed);
+    }
+
     SimulatedNetwork network() {
         return network;
     }
@@ -446,7 +450,7 @@ final class SimulatedCluster {
                 .append(scheduler.now() / 1_000_000)
                 .append(" ms, step ")
                 .append(scheduler.steps());
-        text.append("\n  ").append(scenario);
+        text.append("\n  ").append(scenario).append(' ').append(redundancy());
         text.append("\n  replay: ").append(Replay.command(seed)).append("\nthe last events:\n");
         log.last().forEach(line -> text.append("  ").append(line).append('\n'));
         return new SimulationFailure(what.checker(), text.toString(), what.getCause());

@@ -315,10 +315,10 @@ final class SimulatedNode extends Machine {
         private QuorumController newController(SimulatedQuorum of) {
             var ofController = new ControllerSettings(
                     1,
-                    Scenario.REPLICAS,
+                    cluster.redundancy().replicas(),
                     true,
                     false,
-                    Scenario.MIN_IN_SYNC,
+                    cluster.redundancy().minInSync(),
                     scenario.forcing() == Scenario.Forcing.COMMITS,
                     SimulatedSettings.SESSION_MS,
                     500,
