@@ -20,6 +20,7 @@ import io.moldau.metadata.message.RegisterBrokerRequest;
 import io.moldau.metadata.message.RegisterBrokerResponse;
 import io.moldau.metadata.message.ReportSilenceRequest;
 import io.moldau.metadata.message.ReportSilenceResponse;
+import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.quorum.MetadataQuorum;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.wire.message.UnregisterBrokerRequestData;
@@ -428,6 +429,11 @@ final class BrokerLiveness {
                 records -> records.forEach(record -> reachabilityChanged(
                         record.getBrokerMode().getBrokerId(),
                         !record.getBrokerMode().getUnreachable())));
+    }
+
+    /// As [UnreachableBrokers#mayTakeOver].
+    boolean mayTakeOver(PartitionRegistration partition, int replica) {
+        return unreachable.mayTakeOver(partition, replica, time.nanoseconds());
     }
 
     private void reachabilityChanged(int brokerId, boolean reachable) {

@@ -105,15 +105,15 @@ final class ControllerTasks {
     }
 
     private static ControllerTask<Integer> vacateBrokers(ControllerParts p) {
-        return new ControllerTask<>(
-                "vacateBrokers", 0, 0, VacateBrokers::isNeeded, new VacateBrokers(p.settings())::plan, moved -> {
-                    if (moved > 0) {
-                        LOG.info(
-                                "leaders moved away from brokers that are draining, slow, unreachable or stopping: partitions={}",
-                                moved);
-                    }
-                    return false;
-                });
+        var vacate = new VacateBrokers(p.settings(), p.liveness()::mayTakeOver);
+        return new ControllerTask<>("vacateBrokers", 0, 0, VacateBrokers::isNeeded, vacate::plan, moved -> {
+            if (moved > 0) {
+                LOG.info(
+                        "leaders moved away from brokers that are draining, slow, unreachable or stopping: partitions={}",
+                        moved);
+            }
+            return false;
+        });
     }
 
     private static ControllerTask<Boolean> balanceLeaders(ControllerParts p) {

@@ -4,13 +4,13 @@ import io.moldau.metadata.image.BrokerMode;
 import io.moldau.metadata.image.ClusterImage;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.message.ReportSilenceRequest;
+import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.record.MetadataRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /// Decides which brokers get the mode `unreachable`: they send heartbeats and may fetch, but accept no connections.
 ///
@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /// replicas, and ends once the broker accepts a connection and no link to it is reported.
 ///
 /// Transactions and share groups need a link between any two leaders. So if the controller connects to both ends of
-/// the broken links, and one broker is at an end of them all, that broker is marked after a delay.
+/// the broken links, and one reported broker is at an end of them all, that broker is marked after a delay.
 ///
 /// Pure: the caller makes the connections. Owned by the controller's thread. It holds one report for each broker.
 final class UnreachableBrokers {
@@ -48,6 +48,7 @@ final class UnreachableBrokers {
     private boolean probing;
     private boolean pausing;
     private long probedNanos;
+    private List<BrokenLink> links = List.of();
     private int suspect = NONE;
     private long suspectedNanos;
 
@@ -84,7 +85,7 @@ final class UnreachableBrokers {
     List<MetadataRecord> plan(ClusterImage cluster, Map<Integer, Boolean> accepted, long nowNanos) {
         dropOldReports(nowNanos);
         var records = new ArrayList<MetadataRecord>();
-        List<BrokenLink> links = brokenLinks(accepted);
+        links = brokenLinks(accepted);
         cluster.modeMap().forEach((id, mode) -> {
             boolean reachable =
                     accepted.getOrDefault(id, false) && links.stream().noneMatch(link -> link.has(id));
@@ -103,24 +104,42 @@ final class UnreachableBrokers {
         });
         boolean first = records.isEmpty()
                 && accepted.keySet().stream().noneMatch(id -> cluster.mode(id).unreachable());
-        suspect(first ? commonEnd(links) : NONE, nowNanos);
+        suspect(first ? commonEnd() : NONE, nowNanos);
         if (cluster.isActive(suspect) && nowNanos - suspectedNanos >= BROKEN_LINK_NANOS) {
             records.add(cluster.mode(suspect).withUnreachable(true).toRecord(suspect));
         }
         return records;
     }
 
+    /// Whether a replica may take over from a leader that has this mode. The other end of a broken link may not: it
+    /// lacks the latest records, and the leader could not follow it. The exception is a leader that all of several
+    /// in-sync followers report, because they serve better without it.
+    boolean mayTakeOver(PartitionRegistration partition, int replica, long nowNanos) {
+        int leader = partition.leader();
+        if (!pausing || nowNanos - probedNanos > BROKEN_LINK_NANOS) {
+            // A controller that has just become active does not know the links yet.
+            return false;
+        }
+        return links.stream().noneMatch(link -> link.has(leader) && link.has(replica))
+                || (partition.isr().size() > 2
+                        && partition.isr().stream()
+                                .allMatch(id -> id == leader || links.contains(new BrokenLink(id, leader))));
+    }
+
     /// Whether the broker is the only in-sync replica of a partition that two eligible replicas could serve without
-    /// it, and both report it. The mode cannot move that leadership, but a fencing does. The followers leave the ISR
-    /// first if the controllers were unavailable when the fault began.
+    /// it, and both report it. The mode cannot move that leadership, but a fencing does. The followers leave the
+    /// ISR first if the controllers were unavailable when the fault began.
     boolean blocksEligibleReplicas(MetadataImage image, int brokerId) {
         ClusterImage cluster = image.cluster();
         return image.topics().topics().stream()
                 .flatMap(topic -> topic.partitions().values().stream())
-                .filter(partition -> partition.leader() == brokerId && partition.isr().size() == 1)
+                .filter(partition ->
+                        partition.leader() == brokerId && partition.isr().size() == 1)
                 .anyMatch(partition -> partition.elr().stream()
-                                .filter(id -> cluster.isActive(id) && !cluster.mode(id).unreachable())
-                                .filter(id -> reports.get(id) instanceof Report report && report.leaders().contains(brokerId))
+                                .filter(id -> cluster.isActive(id)
+                                        && !cluster.mode(id).unreachable())
+                                .filter(id -> reports.get(id) instanceof Report report
+                                        && report.leaders().contains(brokerId))
                                 .count()
                         >= 2);
     }
@@ -132,11 +151,11 @@ final class UnreachableBrokers {
                 .toList();
     }
 
-    /// Of a single pair either would do, and the choice must not depend on which of them reports first.
-    private static int commonEnd(List<BrokenLink> links) {
+    /// Only a reported broker: the followers of one that only reports can still fetch. Of a pair either would do.
+    private int commonEnd() {
         return links.stream()
-                .limit(1)
-                .flatMap(link -> Stream.of(link.follower(), link.leader()))
+                .map(BrokenLink::leader)
+                .distinct()
                 .filter(id -> links.stream().allMatch(link -> link.has(id)))
                 .max(Integer::compare)
                 .orElse(NONE);

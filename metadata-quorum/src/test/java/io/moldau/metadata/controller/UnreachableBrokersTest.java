@@ -3,6 +3,7 @@ package io.moldau.metadata.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.common.Uuid;
+import io.moldau.metadata.controller.op.VacateBrokers;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.message.ReportSilenceRequest;
 import io.moldau.metadata.record.MetadataRecords;
@@ -34,9 +35,13 @@ class UnreachableBrokersTest {
 
     @Test
     void oneEndOfABrokenLinkIsMarkedUntilTheReportsEnd() {
-        assertThat(rounds(3, () -> report(0, 1))).isEmpty();
-        assertThat(rounds(1, () -> report(1, 0))).containsExactly(1);
-        assertThat(rounds(10, () -> report(0, 1))).containsExactly(1);
+        Runnable both = () -> {
+            report(0, 1);
+            report(1, 0);
+        };
+        assertThat(rounds(3, both)).isEmpty();
+        assertThat(rounds(1, both)).containsExactly(1);
+        assertThat(rounds(10, () -> report(1, 0))).containsExactly(1);
 
         assertThat(round(0, 1, 2, 3)).isEmpty();
     }
@@ -48,8 +53,50 @@ class UnreachableBrokersTest {
     }
 
     @Test
-    void aFollowerThatReachesNoLeaderIsMarkedItself() {
-        assertThat(rounds(10, () -> report(0, 1, 2, 3))).containsExactly(0);
+    void ofALinkThatIsBrokenInOneDirectionTheLeaderIsMarked() {
+        assertThat(rounds(10, () -> report(3, 1))).containsExactly(1);
+    }
+
+    @Test
+    void aFollowerThatReachesNoLeaderMarksNobody() {
+        assertThat(rounds(10, () -> report(0, 1, 2, 3))).isEmpty();
+    }
+
+    /// It has fetched nothing since the link broke, so records with acks=1 would be lost.
+    @Test
+    void theOtherEndOfABrokenLinkDoesNotTakeOver() {
+        assertThat(rounds(4, () -> report(1, 0))).containsExactly(0);
+
+        assertThat(leaderAfterVacating(List.of(0, 1, 2))).isEqualTo(2);
+        assertThat(leaderAfterVacating(List.of(0, 1))).isZero();
+    }
+
+    @Test
+    void aLeaderThatAllItsFollowersReportIsReplacedByOneOfThem() {
+        assertThat(rounds(4, () -> List.of(1, 2).forEach(follower -> report(follower, 0))))
+                .containsExactly(0);
+
+        assertThat(leaderAfterVacating(List.of(0, 1, 2))).isEqualTo(1);
+        assertThat(leaderAfterVacating(List.of(0, 1, 2, 3))).isEqualTo(3);
+    }
+
+    @Test
+    void aControllerThatDoesNotKnowTheLinksMovesNoLeader() {
+        report(1, 0);
+        assertThat(round(1, 2, 3)).containsExactly(0);
+        assertThat(leaderAfterVacating(List.of(0, 1))).isEqualTo(1);
+
+        nowNanos += TimeUnit.MINUTES.toNanos(1);
+
+        assertThat(leaderAfterVacating(List.of(0, 1))).isZero();
+    }
+
+    private int leaderAfterVacating(List<Integer> isr) {
+        MetadataImage before = withPartition(isr, List.of());
+        var vacate = new VacateBrokers(
+                ControllerSettings.DEFAULTS, (partition, replica) -> brokers.mayTakeOver(partition, replica, nowNanos));
+        return TestImages.partition(TestImages.apply(before, vacate.plan(before).records()), "t", 0)
+                .leader();
     }
 
     @Test
@@ -118,19 +165,28 @@ class UnreachableBrokersTest {
     }
 
     private boolean blocks(List<Integer> isr, List<Integer> eligible) {
+        return brokers.blocksEligibleReplicas(withPartition(isr, eligible), 0);
+    }
+
+    /// Led by broker 0.
+    private MetadataImage withPartition(List<Integer> isr, List<Integer> eligible) {
         var id = MetadataRecords.id(new Uuid(70, 70));
-        MetadataImage withTopic = TestImages.apply(
+        return TestImages.apply(
                 image,
                 List.of(
-                        MetadataRecords.of(TopicRecord.newBuilder().setName("t").setTopicId(id).build()),
+                        MetadataRecords.of(TopicRecord.newBuilder()
+                                .setName("t")
+                                .setTopicId(id)
+                                .build()),
                         MetadataRecords.of(PartitionRecord.newBuilder()
                                 .setTopicId(id)
                                 .addAllReplicas(List.of(0, 1, 2, 3))
-                                .addAllDirectories(MetadataRecords.ids(IntStream.range(0, 4).mapToObj(broker -> new Uuid(60, broker)).toList()))
+                                .addAllDirectories(MetadataRecords.ids(IntStream.range(0, 4)
+                                        .mapToObj(broker -> new Uuid(60, broker))
+                                        .toList()))
                                 .addAllIsr(isr)
                                 .addAllEligibleLeaderReplicas(eligible)
                                 .build())));
-        return brokers.blocksEligibleReplicas(withTopic, 0);
     }
 
     private void report(int follower, Integer... leaders) {

@@ -11,10 +11,19 @@ import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.record.MetadataRecord;
 import java.util.ArrayList;
 import java.util.Map;
+import java.util.function.BiPredicate;
+import java.util.function.IntPredicate;
 
 /// Moves leadership away from brokers that are draining, slow, unreachable or about to stop, where another
 /// in-sync replica can take it.
-public record VacateBrokers(ControllerSettings settings) {
+///
+/// @param mayTakeOver whether that replica may lead in place of an unreachable leader
+public record VacateBrokers(ControllerSettings settings, BiPredicate<PartitionRegistration, Integer> mayTakeOver) {
+
+    /// Without knowledge of broken links.
+    public VacateBrokers(ControllerSettings settings) {
+        this(settings, (_, _) -> true);
+    }
 
     public static boolean isNeeded(MetadataImage image) {
         ClusterImage cluster = image.cluster();
@@ -38,7 +47,10 @@ public record VacateBrokers(ControllerSettings settings) {
                 if (records.size() == BalanceLeaders.MAX_ELECTIONS) {
                     return ControllerResult.of(records, records.size());
                 }
-                new PartitionChange(partition, topic.id(), entry.getKey(), cluster::isActive, rules.of(topic.name()))
+                boolean unreachable = cluster.mode(partition.leader()).unreachable();
+                IntPredicate mayLead = id -> cluster.isActive(id)
+                        && (!unreachable || id == partition.leader() || mayTakeOver.test(partition, id));
+                new PartitionChange(partition, topic.id(), entry.getKey(), mayLead, rules.of(topic.name()))
                         .mode(LeaderElector.Mode.ROOM)
                         .build()
                         .filter(record -> record.getPartitionChange().hasLeader())
