@@ -3,6 +3,7 @@ package io.moldau.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.common.hazard.Hazard;
+import io.moldau.metadata.controller.TestImages;
 import io.moldau.testing.Await;
 import io.moldau.testing.FreePorts;
 import io.moldau.testing.Part;
@@ -69,6 +70,36 @@ class IsolatedLeaderTest {
             firewall.pass();
 
             Await.until("no hazard", SOON, () -> cluster.hazards(2).count(Hazard.BROKER_ISOLATED) == 0);
+        }
+    }
+
+    /// Some clients exit when their last connection closes.
+    @Test
+    void aLeaderWhoseFollowerHasStoppedKeepsItsConnections(@TempDir Path data) throws Exception {
+        try (var cluster = TestCluster.combined(data, 1).addBroker(2)) {
+            for (int node = 1; node <= 2; node++) {
+                cluster.set(node, "broker.session.timeout.ms", "4000")
+                        .set(node, "broker.heartbeat.interval.ms", "500")
+                        .set(node, "controlled.shutdown.enable", "false");
+            }
+            cluster.start();
+            try (var admin = Admin.create(Map.of("bootstrap.servers", cluster.address(2, "PLAINTEXT")))) {
+                admin.createTopics(List.of(new NewTopic(ORDERS.topic(), Map.of(0, List.of(2, 1)))))
+                        .all()
+                        .get();
+            }
+            Await.until(
+                    "the topic",
+                    () -> cluster.node(2).metadata().image().topics().topic(ORDERS.topic()) != null);
+
+            cluster.stop(1);
+
+            assertThat(Await.within(
+                            Duration.ofSeconds(8), () -> cluster.hazards(2).count(Hazard.BROKER_ISOLATED) > 0))
+                    .isFalse();
+            assertThat(TestImages.partition(cluster.node(2).metadata().image(), ORDERS.topic(), 0)
+                            .isr())
+                    .containsExactlyInAnyOrder(1, 2);
         }
     }
 

@@ -169,7 +169,9 @@ final class Nemesis {
                 brokers.add(random.nextInt(brokers.size() + 1), node.id());
             }
         }
-        int replicas = random.nextInt(4) == 0 ? cluster.redundancy().minInSync() : cluster.redundancy().replicas();
+        int replicas = random.nextInt(4) == 0
+                ? cluster.redundancy().minInSync()
+                : cluster.redundancy().replicas();
         cluster.admin().reassign(it.id().topicPartition(), List.copyOf(brokers.subList(0, replicas)));
     }
 

@@ -76,7 +76,9 @@ final class Rebalancing {
         }
         // A batch can also hold a fencing or a leader's own change of the ISR.
         boolean onlyChange = now.partitionEpoch() == before.partitionEpoch() + 1;
-        if (onlyChange && now.isr().size() < Math.min(before.isr().size(), cluster.redundancy().minInSync())) {
+        if (onlyChange
+                && now.isr().size()
+                        < Math.min(before.isr().size(), cluster.redundancy().minInSync())) {
             cluster.fail("a move has taken the ISR of " + id + " from " + before.isr() + " to " + now.isr(), null);
         }
         if (!now.isReassigning()) {

@@ -259,6 +259,8 @@ record Scenario(
                     .fileDeleteDelayMs(1_000);
         }
         return new TopicSettings(
-                log.build(), Redundancy.of(seed).minInSync(), forcing == Forcing.COMMITS ? Durability.FLUSHED : Durability.REPLICATED);
+                log.build(),
+                Redundancy.of(seed).minInSync(),
+                forcing == Forcing.COMMITS ? Durability.FLUSHED : Durability.REPLICATED);
     }
 }

@@ -109,7 +109,12 @@ final class ServiceChecker {
     private boolean isKnownOutage(PartitionRegistration partition) {
         return cluster.scenario().forcing() == Scenario.Forcing.COMMITS
                 && partition.isr().size() == 1
-                && cluster.checks().metadata().image().cluster().mode(partition.leader()).unreachable();
+                && cluster.checks()
+                        .metadata()
+                        .image()
+                        .cluster()
+                        .mode(partition.leader())
+                        .unreachable();
     }
 
     /// An unfit controller must be replaced, so the link to it is no excuse.

@@ -65,7 +65,9 @@ final class SimulatedSettings extends BrokerSettings {
                 set("transaction.state.log.num.partitions", Scenario.TRANSACTION_PARTITIONS),
                 set("transaction.state.log.load.buffer.size", 4_096),
                 set("share.coordinator.state.topic.num.partitions", 1),
-                set("share.coordinator.state.topic.replication.factor", Redundancy.of(seed).replicas()),
+                set(
+                        "share.coordinator.state.topic.replication.factor",
+                        Redundancy.of(seed).replicas()),
                 set("share.coordinator.state.topic.min.isr", Redundancy.of(seed).minInSync()),
                 set("share.coordinator.snapshot.update.records.per.snapshot", 20),
                 set("group.share.delivery.count.limit", ShareChecker.DELIVERY_LIMIT),

@@ -14,7 +14,8 @@ import java.util.function.Supplier;
 ///
 /// @param hasFetchedSinceFencing a broker that hangs can still send heartbeats, and its old position at an idle
 ///     partition would let it rejoin the ISR
-public record FollowerBrokers(Supplier<MetadataImage> image, IntPredicate hasFetchedSinceFencing) implements LeaderState.Eligibility {
+public record FollowerBrokers(Supplier<MetadataImage> image, IntPredicate hasFetchedSinceFencing)
+        implements LeaderState.Eligibility {
     private static final long LAG_WITHOUT_ROOM_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     @Override
@@ -25,7 +26,10 @@ public record FollowerBrokers(Supplier<MetadataImage> image, IntPredicate hasFet
     @Override
     public boolean isEligible(int brokerId, long brokerEpoch) {
         BrokerRegistration broker = image.get().cluster().broker(brokerId);
-        return broker != null && broker.isActive() && broker.epoch() == brokerEpoch && hasFetchedSinceFencing.test(brokerId);
+        return broker != null
+                && broker.isActive()
+                && broker.epoch() == brokerEpoch
+                && hasFetchedSinceFencing.test(brokerId);
     }
 
     @Override

@@ -33,7 +33,9 @@ public final class PartitionChangesPublisher implements MetadataPublisher {
 
     @Override
     public void onMetadataUpdate(MetadataDelta delta, MetadataImage newImage, LoaderManifest manifest) {
-        delta.clusterDelta().changedBrokers().forEach(id -> registry.peerActivity().onChanged(id, newImage.cluster()));
+        delta.clusterDelta()
+                .changedBrokers()
+                .forEach(id -> registry.peerActivity().onChanged(id, newImage.cluster()));
         LocalReplicaChanges changes = delta.topicsDelta().localChanges(registry.localId());
         boolean mayDelete = !newImage.isRecoveryUnfinished() && !delta.crossesRecovery();
         for (TopicIdPartition gone : changes.deleted()) {

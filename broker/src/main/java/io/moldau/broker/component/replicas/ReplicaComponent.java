@@ -123,7 +123,8 @@ public final class ReplicaComponent implements Component {
                         node.background(),
                         node.tasks().flushers(config.get(MoldauKeys.FLUSH_THREADS)),
                         TimeUnit.MILLISECONDS.toNanos(config.get(ReplicationKeys.REPLICA_LAG_TIME_MAX_MS)),
-                        new FollowerBrokers(node::image, id -> partitions().peerActivity().hasFetchedSinceFencing(id)),
+                        new FollowerBrokers(
+                                node::image, id -> partitions().peerActivity().hasFetchedSinceFencing(id)),
                         leaderThrottle,
                         followerThrottle,
                         kept),

@@ -38,8 +38,8 @@ final class Isolation {
 
     /// @param unconfirmedNanos the time since a controller last responded that this broker is unfenced
     /// @param followers the in-sync followers of the partitions that it leads
-    /// @param hasFetched whether a follower has fetched since the last call
-    Verdict check(long unconfirmedNanos, Set<Integer> followers, IntPredicate hasFetched, long nowNanos) {
+    /// @param cannotBeLeading whether a follower has fetched since the last call, or its process has ended
+    Verdict check(long unconfirmedNanos, Set<Integer> followers, IntPredicate cannotBeLeading, long nowNanos) {
         if (!watchesFollowers(unconfirmedNanos)) {
             fetchedNanos.clear();
             redirects = 0;
@@ -47,7 +47,7 @@ final class Isolation {
         }
         fetchedNanos.keySet().retainAll(followers);
         for (int follower : followers) {
-            if (hasFetched.test(follower) || !fetchedNanos.containsKey(follower)) {
+            if (cannotBeLeading.test(follower) || !fetchedNanos.containsKey(follower)) {
                 fetchedNanos.put(follower, nowNanos);
             }
         }

@@ -4,14 +4,18 @@ import io.moldau.broker.component.Component;
 import io.moldau.broker.component.NodeContext;
 import io.moldau.broker.config.ClusterKeys;
 import io.moldau.broker.lifecycle.BrokerRegistrar;
+import io.moldau.broker.peer.Reachability;
 import io.moldau.broker.replica.PeerActivity;
 import io.moldau.broker.request.ClientRedirects;
 import io.moldau.broker.request.RequestRouter;
+import io.moldau.common.Endpoint;
 import io.moldau.common.hazard.Hazard;
+import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /// A leader that was replaced without its knowledge responds to fetches without records and accepts `acks=1`, so its
@@ -25,6 +29,8 @@ public final class IsolationComponent implements Component {
     private final PeerActivity activity;
     private final Isolation isolation;
     private final ClientRedirects redirects = new ClientRedirects();
+    /// Followers whose port refused the last probe.
+    private final Set<Integer> stopped = ConcurrentHashMap.newKeySet();
 
     public IsolationComponent(NodeContext node, BrokerRegistrar registrar, PeerActivity activity) {
         this.node = node;
@@ -49,7 +55,8 @@ public final class IsolationComponent implements Component {
         long unconfirmedNanos = nowNanos - registrar.confirmedNanos();
         Set<Integer> followers = isolation.watchesFollowers(unconfirmedNanos) ? inSyncFollowers() : Set.of();
         activity.watchFetches(followers);
-        Isolation.Verdict verdict = isolation.check(unconfirmedNanos, followers, activity::takeFetch, nowNanos);
+        stopped.retainAll(followers);
+        Isolation.Verdict verdict = isolation.check(unconfirmedNanos, followers, this::cannotBeLeading, nowNanos);
         if (verdict.silentFollowers().isEmpty()) {
             redirects.end();
             node.hazards().clear(Hazard.BROKER_ISOLATED, "");
@@ -67,6 +74,27 @@ public final class IsolationComponent implements Component {
                                 + " its partitions, and records that it accepts with acks=1 are then lost. It closes"
                                 + " client connections at intervals, so that clients find the current leaders."
                                 + " Restore its network to the controllers, or start a majority of them.");
+    }
+
+    /// A follower whose process has ended has replaced nobody, and some clients exit when their last connection closes.
+    private boolean cannotBeLeading(int follower) {
+        if (activity.takeFetch(follower)) {
+            return true;
+        }
+        if (node.image().cluster().broker(follower) instanceof BrokerRegistration broker
+                && broker.listener(node.interBrokerListener()) instanceof Endpoint listener) {
+            var _ = node.platform()
+                    .brokers()
+                    .probe(listener.host(), listener.port(), INTERVAL_MS)
+                    .whenComplete((seen, _) -> {
+                        if (seen == Reachability.REFUSED) {
+                            stopped.add(follower);
+                        } else {
+                            stopped.remove(follower);
+                        }
+                    });
+        }
+        return stopped.contains(follower);
     }
 
     /// None for a broker that has never served: its metadata can be from its previous run.
