@@ -55,6 +55,7 @@ class UnreachableLeaderTest {
             assertThat(first(cluster).isr()).containsExactlyInAnyOrder(2, 3);
             assertThat(image(cluster).cluster().mode(2).flags()).containsExactly("unreachable");
             Await.until("the hazard", () -> cluster.hazards(1).count(Hazard.BROKER_LISTENER_UNREACHABLE) == 1);
+            Await.until("its own hazard", () -> cluster.hazards(2).count(Hazard.BROKER_LISTENER_UNREACHABLE) == 1);
             assertThat(Await.within(Duration.ofSeconds(3), () -> first(cluster).leader() == 2))
                     .isFalse();
 

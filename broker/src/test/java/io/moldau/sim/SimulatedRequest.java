@@ -22,7 +22,6 @@ final class SimulatedRequest implements RequestContext {
     private final BiConsumer<@Nullable ByteBuffer, @Nullable Throwable> answer;
     private @Nullable Runnable giveUp;
     private boolean answered;
-    private boolean closing;
 
     SimulatedRequest(
             SimulatedNetwork.Exchange exchange,
@@ -105,16 +104,9 @@ final class SimulatedRequest implements RequestContext {
         // From another thread the answer takes the way over the connection's own.
         ByteBuffer bytes = Encoded.of(response, version);
         if (inExecutor()) {
-            send(bytes);
+            answer.accept(bytes, null);
         } else {
-            exchange.thread().execute(() -> send(bytes));
-        }
-    }
-
-    private void send(ByteBuffer response) {
-        answer.accept(response, null);
-        if (closing) {
-            exchange.disconnect();
+            exchange.thread().execute(() -> answer.accept(bytes, null));
         }
     }
 
@@ -127,16 +119,6 @@ final class SimulatedRequest implements RequestContext {
     public void disconnect(String reason) {
         end();
         exchange.disconnect();
-    }
-
-    @Override
-    public long connectedNanos() {
-        return exchange.connectedNanos();
-    }
-
-    @Override
-    public void closeAfterResponse(String reason) {
-        closing = true;
     }
 
     @Override

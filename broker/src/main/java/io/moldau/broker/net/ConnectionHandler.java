@@ -66,7 +66,6 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     private @Nullable Deadline loginWatch;
 
     private ConnectionState state = ConnectionState.READING;
-    private long connectedNanos;
     private long lastActivityNanos;
     private boolean counted;
     private boolean inBurst;
@@ -113,10 +112,6 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     Executor executor() {
         return attached().executor();
-    }
-
-    long connectedNanos() {
-        return connectedNanos;
     }
 
     boolean isClosed() {
@@ -199,8 +194,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             case ACCEPTED -> {
                 counted = true;
                 shared.metrics().connectionOpened(listenerName);
-                connectedNanos = deadlines().nowNanos();
-                lastActivityNanos = connectedNanos;
+                lastActivityNanos = deadlines().nowNanos();
                 if (shared.config().idleMs() > 0) {
                     watchIdleness(TimeUnit.MILLISECONDS.toNanos(shared.config().idleMs()));
                 }

@@ -358,11 +358,6 @@ final class ServerRequest extends ResponseSequencer.Slot<ServerRequest> implemen
     }
 
     @Override
-    public long connectedNanos() {
-        return connection.connectedNanos();
-    }
-
-    @Override
     public void closeAfterResponse(String reason) {
         connection.closeAfterResponses(reason);
     }

@@ -75,11 +75,6 @@ public interface RequestContext {
     /// When the last byte of the request had arrived, on the node's monotonic clock.
     long receivedNanos();
 
-    /// When the connection was accepted, on the same clock; the time of this request where there is no network.
-    default long connectedNanos() {
-        return receivedNanos();
-    }
-
     /// The request's records are no longer needed, although its response is still to come: their memory may serve
     /// other requests. From any thread.
     default void releaseFrame() {}

@@ -7,6 +7,7 @@ import io.moldau.broker.component.health.PartitionHazards.OpenTransaction;
 import io.moldau.broker.config.TransactionKeys;
 import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.PartitionRegistry;
+import io.moldau.common.hazard.Hazard;
 import io.moldau.log.dir.LogDirs;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +25,24 @@ public record HealthComponent(NodeContext node, LogDirs logs, PartitionRegistry 
             long nowNanos = node.time().nanoseconds();
             hazards.checkCorruption(corruptRanges(), nowNanos);
             hazards.checkTransactions(openTransactions(), nowNanos);
+            checkOwnMode();
         });
+    }
+
+    /// Controllers raise this too, but `doctor` reads the hazards of brokers.
+    private void checkOwnMode() {
+        if (!node.config().isController()
+                && node.image().cluster().mode(node.nodeId()).unreachable()) {
+            node.hazards()
+                    .raise(
+                            Hazard.BROKER_LISTENER_UNREACHABLE,
+                            "",
+                            "Other brokers cannot connect to this one, so its partitions get other leaders where"
+                                    + " possible. Check its firewall and advertised.listeners; 'No response from the"
+                                    + " leader' in their logs names the links.");
+        } else {
+            node.hazards().clear(Hazard.BROKER_LISTENER_UNREACHABLE, "");
+        }
     }
 
     private List<CorruptRange> corruptRanges() {
