@@ -23,6 +23,8 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Broker 2 loses the controller, whose own broker takes over the partition. Clients still reach both.
 @RunsIn(Part.CI)
@@ -33,8 +35,10 @@ class IsolatedLeaderTest {
     /// The clients' own refresh of their metadata would take five minutes.
     private static final Duration SOON = Duration.ofSeconds(90);
 
-    @Test
-    void itsClientsFindTheNewLeader(@TempDir Path data) throws Exception {
+    /// With acks=all the producer sends no further request while its earlier ones wait.
+    @ParameterizedTest
+    @ValueSource(strings = {"1", "all"})
+    void itsClientsFindTheNewLeader(String acks, @TempDir Path data) throws Exception {
         int port = FreePorts.next();
         try (var firewall = new InboundFirewall(port);
                 var cluster = new TestCluster(data)) {
@@ -45,8 +49,15 @@ class IsolatedLeaderTest {
                 cluster.set(node, "broker.session.timeout.ms", "4000").set(node, "broker.heartbeat.interval.ms", "500");
             }
             cluster.start();
-            Map<String, Object> client =
-                    Map.of("bootstrap.servers", cluster.address(2, "PLAINTEXT"), "acks", "1", "linger.ms", 0);
+            Map<String, Object> client = Map.of(
+                    "bootstrap.servers",
+                    cluster.address(2, "PLAINTEXT"),
+                    "acks",
+                    acks,
+                    "request.timeout.ms",
+                    240_000,
+                    "delivery.timeout.ms",
+                    300_000);
             try (var admin = Admin.create(client)) {
                 admin.createTopics(List.of(new NewTopic(ORDERS.topic(), Map.of(0, List.of(2, 1)))
                                 .configs(Map.of("min.insync.replicas", "1"))))

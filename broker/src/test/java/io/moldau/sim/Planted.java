@@ -98,7 +98,7 @@ public final class Planted {
 
     public static void doNotForce(Object file) {}
 
-    public static void doNotRedirect(Object redirects, long nowNanos) {}
+    public static void doNotRedirect(Object redirects) {}
 
     public static boolean joinAtOnce(Object appends, long endOffset) {
         return false;

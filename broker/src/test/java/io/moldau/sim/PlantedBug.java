@@ -374,7 +374,7 @@ enum PlantedBug {
                     "io/moldau/broker/component/silence/IsolationComponent",
                     "check",
                     "io/moldau/broker/request/ClientRedirects",
-                    "begin",
+                    "closeAll",
                     "doNotRedirect"));
 
     /// One kind of call.

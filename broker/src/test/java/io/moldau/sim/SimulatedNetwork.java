@@ -1,5 +1,6 @@
 package io.moldau.sim;
 
+import io.moldau.broker.request.ClientRedirects;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import java.util.ArrayDeque;
@@ -291,7 +292,7 @@ final class SimulatedNetwork {
         private @Nullable Server server;
         private @Nullable SimulatedExecutor serverThread;
         private int serverLife;
-        private long acceptedNanos;
+        private boolean redirectable;
 
         Connection(Machine client, SimulatedExecutor thread, int to) {
             this.client = client;
@@ -346,7 +347,6 @@ final class SimulatedNetwork {
             if (server == null && now != null) {
                 server = now;
                 serverLife = now.machine().life();
-                acceptedNanos = now.machine().nanoseconds();
                 serverThread = now.newConnectionThread();
             }
             if (now == null || now != server || now.machine().life() != serverLife || serverThread == null) {
@@ -476,9 +476,11 @@ final class SimulatedNetwork {
             }
         }
 
-        /// On the server's clock.
-        long connectedNanos() {
-            return connection.acceptedNanos;
+        void allowRedirect(ClientRedirects redirects) {
+            if (!connection.redirectable) {
+                connection.redirectable = true;
+                whenDisconnected(redirects.add(this::disconnect));
+            }
         }
 
         void forget(Runnable action) {

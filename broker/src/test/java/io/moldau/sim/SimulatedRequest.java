@@ -1,6 +1,7 @@
 package io.moldau.sim;
 
 import io.moldau.broker.delayed.Deadlines;
+import io.moldau.broker.request.ClientRedirects;
 import io.moldau.broker.request.ColdReadCredit;
 import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.Rights;
@@ -119,6 +120,11 @@ final class SimulatedRequest implements RequestContext {
     public void disconnect(String reason) {
         end();
         exchange.disconnect();
+    }
+
+    @Override
+    public void allowRedirect(ClientRedirects redirects) {
+        exchange.allowRedirect(redirects);
     }
 
     @Override

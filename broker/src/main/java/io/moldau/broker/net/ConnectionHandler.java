@@ -2,6 +2,7 @@ package io.moldau.broker.net;
 
 import io.moldau.broker.delayed.Deadlines;
 import io.moldau.broker.delayed.Deadlines.Deadline;
+import io.moldau.broker.request.ClientRedirects;
 import io.moldau.broker.request.RequestMetrics.Closed;
 import io.moldau.broker.request.RequestRouter;
 import io.moldau.broker.sasl.Identity;
@@ -68,6 +69,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     private ConnectionState state = ConnectionState.READING;
     private long lastActivityNanos;
     private boolean counted;
+    private boolean redirectable;
     private boolean inBurst;
     private boolean poolsChosen;
     private @Nullable MemoryWait memoryWait;
@@ -288,6 +290,15 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         sequencer.forEach(open::add);
         open.forEach(ServerRequest::giveUpWaiting);
         closeIfDrained();
+    }
+
+    /// On the event loop.
+    void allowRedirect(ClientRedirects redirects) {
+        if (!redirectable) {
+            redirectable = true;
+            Executor loop = executor();
+            var _ = whenClosed(redirects.add(() -> loop.execute(this::drain)));
+        }
     }
 
     /// Serves no further request, and closes after the responses to those that it has begun. Called by a handler.

@@ -2,6 +2,7 @@ package io.moldau.broker.net;
 
 import io.moldau.broker.delayed.Deadlines;
 import io.moldau.broker.quota.ClientAllowances;
+import io.moldau.broker.request.ClientRedirects;
 import io.moldau.broker.request.ClientSoftware;
 import io.moldau.broker.request.ColdReadCredit;
 import io.moldau.broker.request.ProducerSession;
@@ -355,6 +356,11 @@ final class ServerRequest extends ResponseSequencer.Slot<ServerRequest> implemen
         claim();
         disconnectReason = reason;
         complete();
+    }
+
+    @Override
+    public void allowRedirect(ClientRedirects redirects) {
+        connection.allowRedirect(redirects);
     }
 
     @Override

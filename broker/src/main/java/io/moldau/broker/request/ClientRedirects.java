@@ -2,29 +2,43 @@ package io.moldau.broker.request;
 
 import io.moldau.wire.message.FetchRequestData;
 import io.moldau.wire.protocol.Message;
-import java.util.OptionalLong;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
 
 /// Closes the connections of producers, consumers and group members, which makes them request metadata, usually from
-/// another broker. An error code would not: a client prefers a broker to which it is connected. Each connection is
-/// closed after the response to its next request, and a client that returns is served. Thread-safe.
+/// another broker. An error code would not: a client prefers a broker to which it is connected. A client that returns
+/// is served. Thread-safe; it holds one entry for each such connection.
 public final class ClientRedirects {
 
-    private volatile OptionalLong connectedBeforeNanos = OptionalLong.empty();
+    /// Guarded by itself.
+    private final Set<Runnable> connections = new LinkedHashSet<>();
 
-    /// Applies to the connections that are open now.
-    public void begin(long nowNanos) {
-        connectedBeforeNanos = OptionalLong.of(nowNanos);
+    /// @param close ends the connection's waiting requests and closes it; called on any thread
+    /// @return to be run when the connection has closed
+    public Runnable add(Runnable close) {
+        synchronized (connections) {
+            connections.add(close);
+        }
+        return () -> {
+            synchronized (connections) {
+                connections.remove(close);
+            }
+        };
     }
 
-    public void end() {
-        connectedBeforeNanos = OptionalLong.empty();
+    public void closeAll() {
+        List<Runnable> open;
+        synchronized (connections) {
+            open = List.copyOf(connections);
+        }
+        open.forEach(Runnable::run);
     }
 
     /// On the connection's event loop, before the request is handled.
     void onRequest(RequestContext context, Message request) {
-        OptionalLong before = connectedBeforeNanos;
-        if (before.isPresent() && context.connectedNanos() - before.getAsLong() < 0 && isOfClient(context, request)) {
-            context.closeAfterResponse("this broker is isolated, and others may have taken over its partitions");
+        if (isOfClient(context, request)) {
+            context.allowRedirect(this);
         }
     }
 

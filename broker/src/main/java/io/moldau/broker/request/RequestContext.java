@@ -106,6 +106,9 @@ public interface RequestContext {
     /// be called on [#executor], before the response.
     default void closeAfterResponse(String reason) {}
 
+    /// The connection is added to `redirects`, once. To be called on [#executor].
+    default void allowRedirect(ClientRedirects redirects) {}
+
     /// Runs on [#executor] if the connection goes away, or is about to, before this request is answered, so that a
     /// wait for it is given up; at once if it is gone already. At most one per request, set on [#executor].
     void whenDisconnected(Runnable giveUp);

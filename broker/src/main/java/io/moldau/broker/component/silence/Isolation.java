@@ -23,12 +23,15 @@ final class Isolation {
     }
 
     private final long sessionNanos;
+    private final long silenceNanos;
     private final Map<Integer, Long> fetchedNanos = new HashMap<>();
     private int redirects;
     private long nextRedirectNanos;
 
-    Isolation(long sessionNanos) {
+    /// @param fetchWaitNanos how long an idle follower's fetch waits here, during which it sends no other
+    Isolation(long sessionNanos, long fetchWaitNanos) {
         this.sessionNanos = sessionNanos;
+        this.silenceNanos = sessionNanos / 2 + fetchWaitNanos;
     }
 
     /// Whether [#check] needs the followers, which take a scan of all partitions to find.
@@ -52,7 +55,7 @@ final class Isolation {
             }
         }
         List<Integer> silent = fetchedNanos.entrySet().stream()
-                .filter(it -> nowNanos - it.getValue() >= sessionNanos / 2)
+                .filter(it -> nowNanos - it.getValue() >= silenceNanos)
                 .map(Map.Entry::getKey)
                 .sorted()
                 .toList();

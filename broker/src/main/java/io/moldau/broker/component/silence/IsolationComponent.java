@@ -3,6 +3,7 @@ package io.moldau.broker.component.silence;
 import io.moldau.broker.component.Component;
 import io.moldau.broker.component.NodeContext;
 import io.moldau.broker.config.ClusterKeys;
+import io.moldau.broker.config.ReplicationKeys;
 import io.moldau.broker.lifecycle.BrokerRegistrar;
 import io.moldau.broker.peer.Reachability;
 import io.moldau.broker.replica.PeerActivity;
@@ -36,8 +37,9 @@ public final class IsolationComponent implements Component {
         this.node = node;
         this.registrar = registrar;
         this.activity = activity;
-        this.isolation =
-                new Isolation(TimeUnit.MILLISECONDS.toNanos(node.config().get(ClusterKeys.BROKER_SESSION_TIMEOUT_MS)));
+        this.isolation = new Isolation(
+                TimeUnit.MILLISECONDS.toNanos(node.config().get(ClusterKeys.BROKER_SESSION_TIMEOUT_MS)),
+                TimeUnit.MILLISECONDS.toNanos(node.config().get(ReplicationKeys.REPLICA_FETCH_WAIT_MAX_MS)));
     }
 
     @Override
@@ -58,12 +60,11 @@ public final class IsolationComponent implements Component {
         stopped.retainAll(followers);
         Isolation.Verdict verdict = isolation.check(unconfirmedNanos, followers, this::cannotBeLeading, nowNanos);
         if (verdict.silentFollowers().isEmpty()) {
-            redirects.end();
             node.hazards().clear(Hazard.BROKER_ISOLATED, "");
             return;
         }
         if (verdict.redirect()) {
-            redirects.begin(nowNanos);
+            redirects.closeAll();
         }
         node.hazards()
                 .raise(

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /// The session is 10 s, and brokers 2 and 3 are the in-sync followers.
 class IsolationTest {
 
-    private final Isolation isolation = new Isolation(nanos(10));
+    private final Isolation isolation = new Isolation(nanos(10), 0);
 
     private static long nanos(int seconds) {
         return TimeUnit.SECONDS.toNanos(seconds);
@@ -33,6 +33,15 @@ class IsolationTest {
     @Test
     void anOutageOfTheControllersAloneDisturbsNoClient() {
         assertThat(redirects(0, 1_000, _ -> true)).isEmpty();
+    }
+
+    @Test
+    void aFetchThatWaitsIsNoSilence() {
+        var patient = new Isolation(nanos(10), nanos(8));
+
+        assertThat(IntStream.range(0, 100)
+                        .mapToObj(now -> patient.check(nanos(now), Set.of(2), _ -> now % 9 == 0, nanos(now))))
+                .containsOnly(Isolation.Verdict.CONNECTED);
     }
 
     @Test
