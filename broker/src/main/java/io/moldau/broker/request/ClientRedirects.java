@@ -42,15 +42,24 @@ public final class ClientRedirects {
         }
     }
 
-    /// Brokers and admin tools chose this broker on purpose.
+    /// Other brokers, and admin clients that only describe, chose this broker on purpose.
     private static boolean isOfClient(RequestContext context, Message request) {
         return switch (context.apiKey()) {
             case FETCH ->
                 request instanceof FetchRequestData fetch
                         && fetch.replicaId() == -1
                         && fetch.replicaState().replicaId() == -1;
+            // Later versions are for brokers.
+            case ADD_PARTITIONS_TO_TXN -> context.apiVersion() <= 3;
             case PRODUCE,
+                    INIT_PRODUCER_ID,
+                    ADD_OFFSETS_TO_TXN,
+                    TXN_OFFSET_COMMIT,
+                    END_TXN,
+                    OFFSET_COMMIT,
+                    OFFSET_FETCH,
                     SHARE_FETCH,
+                    JOIN_GROUP,
                     HEARTBEAT,
                     CONSUMER_GROUP_HEARTBEAT,
                     SHARE_GROUP_HEARTBEAT,
