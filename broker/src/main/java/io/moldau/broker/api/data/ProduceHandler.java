@@ -544,7 +544,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
         }
 
         private void giveUp() {
-            endWaits("the client disconnected");
+            endWaits("the connection is closing");
         }
 
         private void endWaits(String reason) {
