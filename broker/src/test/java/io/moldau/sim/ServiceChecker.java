@@ -1,6 +1,7 @@
 package io.moldau.sim;
 
 import io.moldau.common.TopicIdPartition;
+import io.moldau.metadata.image.ClusterImage;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
 import java.util.ArrayList;
@@ -104,17 +105,10 @@ final class ServiceChecker {
                         .anyMatch(other -> one != other && cluster.network().connects(one, other.id())));
     }
 
-    /// A fault that `brokers.md` states: the election of a `flushed` topic prefers the longest log, so an unreachable
-    /// leader returns if its followers had left the ISR.
+    /// A fault that `brokers.md` states: an unreachable leader stays if its followers had left the ISR before.
     private boolean isKnownOutage(PartitionRegistration partition) {
-        return cluster.scenario().forcing() == Scenario.Forcing.COMMITS
-                && partition.isr().size() == 1
-                && cluster.checks()
-                        .metadata()
-                        .image()
-                        .cluster()
-                        .mode(partition.leader())
-                        .unreachable();
+        ClusterImage brokers = cluster.checks().metadata().image().cluster();
+        return partition.isr().size() == 1 && brokers.mode(partition.leader()).unreachable();
     }
 
     /// An unfit controller must be replaced, so the link to it is no excuse.

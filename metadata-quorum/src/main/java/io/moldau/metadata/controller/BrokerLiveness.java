@@ -426,24 +426,15 @@ final class BrokerLiveness {
                     List<MetadataRecord> records = unreachable.plan(image.cluster(), accepted, time.nanoseconds());
                     return ControllerResult.of(records, records);
                 },
-                records -> records.forEach(record -> reachabilityChanged(
+                records -> records.forEach(record -> LOG.warn(
+                        "the reachability of a broker has changed: broker={} reachable={}",
                         record.getBrokerMode().getBrokerId(),
                         !record.getBrokerMode().getUnreachable())));
     }
 
     /// As [UnreachableBrokers#mayTakeOver].
     boolean mayTakeOver(PartitionRegistration partition, int replica) {
-        return unreachable.mayTakeOver(partition, replica, time.nanoseconds());
-    }
-
-    private void reachabilityChanged(int brokerId, boolean reachable) {
-        LOG.warn("the reachability of a broker has changed: broker={} reachable={}", brokerId, reachable);
-        MetadataImage image = queue.image();
-        if (!reachable
-                && image.cluster().broker(brokerId) instanceof BrokerRegistration broker
-                && unreachable.blocksEligibleReplicas(image, brokerId)) {
-            fence(brokerId, broker.epoch(), "it is unreachable, and its followers have left the ISR");
-        }
+        return unreachable.mayTakeOver(queue.image().cluster(), partition, replica, time.nanoseconds());
     }
 
     // ---- Brokers that may have crashed.

@@ -2,7 +2,6 @@ package io.moldau.metadata.controller;
 
 import io.moldau.metadata.image.BrokerMode;
 import io.moldau.metadata.image.ClusterImage;
-import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.message.ReportSilenceRequest;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.record.MetadataRecord;
@@ -10,13 +9,16 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
 
 /// Decides which brokers get the mode `unreachable`: they send heartbeats and may fetch, but accept no connections.
 ///
 /// That takes two witnesses: a follower that gets no response, and a failed connection of this controller. The
 /// controller trusts its own only if it connects to that follower and to at least half of the brokers, which also
-/// bounds how many are marked. The mode itself fences nothing and shrinks no ISR; it moves leadership to in-sync
+/// bounds how many are marked. The mode fences nothing and shrinks no ISR; it only moves leadership to in-sync
 /// replicas, and ends once the broker accepts a connection and no link to it is reported.
 ///
 /// Transactions and share groups need a link between any two leaders. So if the controller connects to both ends of
@@ -35,7 +37,7 @@ final class UnreachableBrokers {
 
     private static final int NONE = -1;
 
-    /// A follower gets no response from a leader, although the controller connects to both.
+    /// A follower gets no response from a leader.
     private record BrokenLink(int follower, int leader) {
         boolean has(int brokerId) {
             return follower == brokerId || leader == brokerId;
@@ -48,7 +50,10 @@ final class UnreachableBrokers {
     private boolean probing;
     private boolean pausing;
     private long probedNanos;
-    private List<BrokenLink> links = List.of();
+    // Of the last round.
+    private Set<Integer> reached = Set.of();
+    private List<BrokenLink> reported = List.of();
+
     private int suspect = NONE;
     private long suspectedNanos;
 
@@ -85,7 +90,13 @@ final class UnreachableBrokers {
     List<MetadataRecord> plan(ClusterImage cluster, Map<Integer, Boolean> accepted, long nowNanos) {
         dropOldReports(nowNanos);
         var records = new ArrayList<MetadataRecord>();
-        links = brokenLinks(accepted);
+        reached = accepted.keySet().stream().filter(accepted::get).collect(Collectors.toSet());
+        reported = reports.entrySet().stream()
+                .flatMap(it -> it.getValue().leaders().stream().map(leader -> new BrokenLink(it.getKey(), leader)))
+                .toList();
+        List<BrokenLink> links = reported.stream()
+                .filter(link -> reached.contains(link.follower()) && reached.contains(link.leader()))
+                .toList();
         cluster.modeMap().forEach((id, mode) -> {
             boolean reachable =
                     accepted.getOrDefault(id, false) && links.stream().noneMatch(link -> link.has(id));
@@ -104,55 +115,39 @@ final class UnreachableBrokers {
         });
         boolean first = records.isEmpty()
                 && accepted.keySet().stream().noneMatch(id -> cluster.mode(id).unreachable());
-        suspect(first ? commonEnd() : NONE, nowNanos);
+        suspect(first ? commonEnd(links) : NONE, nowNanos);
         if (cluster.isActive(suspect) && nowNanos - suspectedNanos >= BROKEN_LINK_NANOS) {
             records.add(cluster.mode(suspect).withUnreachable(true).toRecord(suspect));
         }
         return records;
     }
 
-    /// Whether a replica may take over from a leader that has this mode. The other end of a broken link may not: it
-    /// lacks the latest records, and the leader could not follow it. The exception is a leader that all of several
-    /// in-sync followers report, because they serve better without it.
-    boolean mayTakeOver(PartitionRegistration partition, int replica, long nowNanos) {
-        int leader = partition.leader();
+    /// Whether a replica may take over from a leader that has this mode. The other end of a reported link may not: it
+    /// lacks the latest records, and the leader could not follow it. The exception is a partition without another
+    /// candidate, if two followers, or one and this controller, cannot reach its leader.
+    boolean mayTakeOver(ClusterImage cluster, PartitionRegistration partition, int replica, long nowNanos) {
         if (!pausing || nowNanos - probedNanos > BROKEN_LINK_NANOS) {
             // A controller that has just become active does not know the links yet.
             return false;
         }
-        return links.stream().noneMatch(link -> link.has(leader) && link.has(replica))
-                || (partition.isr().size() > 2
-                        && partition.isr().stream()
-                                .allMatch(id -> id == leader || links.contains(new BrokenLink(id, leader))));
-    }
-
-    /// Whether the broker is the only in-sync replica of a partition that two eligible replicas could serve without
-    /// it, and both report it. The mode cannot move that leadership, but a fencing does. The followers leave the
-    /// ISR first if the controllers were unavailable when the fault began.
-    boolean blocksEligibleReplicas(MetadataImage image, int brokerId) {
-        ClusterImage cluster = image.cluster();
-        return image.topics().topics().stream()
-                .flatMap(topic -> topic.partitions().values().stream())
-                .filter(partition ->
-                        partition.leader() == brokerId && partition.isr().size() == 1)
-                .anyMatch(partition -> partition.elr().stream()
-                                .filter(id -> cluster.isActive(id)
-                                        && !cluster.mode(id).unreachable())
-                                .filter(id -> reports.get(id) instanceof Report report
-                                        && report.leaders().contains(brokerId))
-                                .count()
-                        >= 2);
-    }
-
-    private List<BrokenLink> brokenLinks(Map<Integer, Boolean> accepted) {
-        return reports.entrySet().stream()
-                .flatMap(it -> it.getValue().leaders().stream().map(leader -> new BrokenLink(it.getKey(), leader)))
-                .filter(it -> accepted.getOrDefault(it.follower(), false) && accepted.getOrDefault(it.leader(), false))
-                .toList();
+        int leader = partition.leader();
+        IntPredicate linked = id -> reported.stream().noneMatch(link -> link.has(leader) && link.has(id));
+        if (linked.test(replica)) {
+            return true;
+        }
+        boolean hasOther = partition.isr().stream()
+                .anyMatch(id -> id != leader
+                        && linked.test(id)
+                        && cluster.isActive(id)
+                        && cluster.mode(id).shouldLead());
+        long witnesses = partition.isr().stream()
+                .filter(id -> reported.contains(new BrokenLink(id, leader)))
+                .count();
+        return !hasOther && (witnesses > 1 || !reached.contains(leader));
     }
 
     /// Only a reported broker: the followers of one that only reports can still fetch. Of a pair either would do.
-    private int commonEnd() {
+    private static int commonEnd(List<BrokenLink> links) {
         return links.stream()
                 .map(BrokenLink::leader)
                 .distinct()

@@ -80,6 +80,23 @@ class UnreachableBrokersTest {
         assertThat(leaderAfterVacating(List.of(0, 1, 2, 3))).isEqualTo(3);
     }
 
+    /// As when the active controller runs at the other end of the link.
+    @Test
+    void aFollowerWhoseLinkWorksTakesOverFromALeaderThatTheControllerMisses() {
+        report(1, 0);
+        assertThat(round(1, 2, 3)).containsExactly(0);
+
+        assertThat(leaderAfterVacating(List.of(0, 1, 2))).isEqualTo(2);
+    }
+
+    @Test
+    void aFollowerThatIsMarkedTooIsNoCandidate() {
+        report(1, 0, 2);
+        assertThat(round(1, 3)).containsExactly(0, 2);
+
+        assertThat(leaderAfterVacating(List.of(0, 1, 2))).isEqualTo(1);
+    }
+
     @Test
     void aControllerThatDoesNotKnowTheLinksMovesNoLeader() {
         report(1, 0);
@@ -92,9 +109,10 @@ class UnreachableBrokersTest {
     }
 
     private int leaderAfterVacating(List<Integer> isr) {
-        MetadataImage before = withPartition(isr, List.of());
+        MetadataImage before = withPartition(isr);
         var vacate = new VacateBrokers(
-                ControllerSettings.DEFAULTS, (partition, replica) -> brokers.mayTakeOver(partition, replica, nowNanos));
+                ControllerSettings.DEFAULTS,
+                (partition, replica) -> brokers.mayTakeOver(image.cluster(), partition, replica, nowNanos));
         return TestImages.partition(TestImages.apply(before, vacate.plan(before).records()), "t", 0)
                 .leader();
     }
@@ -149,27 +167,8 @@ class UnreachableBrokersTest {
         assertThat(brokers.beginRound(image.cluster(), nowNanos)).isFalse();
     }
 
-    /// With one eligible replica a failover would restore no writes, and would discard those with acks=1.
-    @Test
-    void aLeaderWithoutInSyncFollowersIsFencedOnlyIfTwoEligibleReplicasCanServe() {
-        report(1, 0);
-        report(2, 0);
-        assertThat(blocks(List.of(0), List.of(1, 2))).isTrue();
-        assertThat(blocks(List.of(0), List.of(1, 3))).isFalse();
-        assertThat(blocks(List.of(0), List.of(1))).isFalse();
-        assertThat(blocks(List.of(0, 3), List.of(1, 2))).isFalse();
-
-        report(1, 0, 2);
-        assertThat(round(0, 1, 3)).containsExactly(2);
-        assertThat(blocks(List.of(0), List.of(1, 2))).isFalse();
-    }
-
-    private boolean blocks(List<Integer> isr, List<Integer> eligible) {
-        return brokers.blocksEligibleReplicas(withPartition(isr, eligible), 0);
-    }
-
     /// Led by broker 0.
-    private MetadataImage withPartition(List<Integer> isr, List<Integer> eligible) {
+    private MetadataImage withPartition(List<Integer> isr) {
         var id = MetadataRecords.id(new Uuid(70, 70));
         return TestImages.apply(
                 image,
@@ -185,7 +184,6 @@ class UnreachableBrokersTest {
                                         .mapToObj(broker -> new Uuid(60, broker))
                                         .toList()))
                                 .addAllIsr(isr)
-                                .addAllEligibleLeaderReplicas(eligible)
                                 .build())));
     }
 
