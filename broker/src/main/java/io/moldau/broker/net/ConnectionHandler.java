@@ -48,6 +48,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     /// Heap for each byte that a response will have on the wire.
     private static final int RESPONSE_WEIGHT = 6;
 
+    private static final long REDIRECT_GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final ConnectionSurroundings shared;
     private final String listenerName;
     private final ListenerLimits limits;
@@ -297,7 +299,15 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         if (!redirectable) {
             redirectable = true;
             Executor loop = executor();
-            var _ = whenClosed(redirects.add(() -> loop.execute(this::drain)));
+            var _ = whenClosed(redirects.add(() -> loop.execute(this::redirect)));
+        }
+    }
+
+    /// Some requests cannot end their wait, such as a JoinGroup, or a Produce that waits for a coordinator.
+    private void redirect() {
+        drain();
+        if (!isClosed()) {
+            var _ = deadlines().after(REDIRECT_GRACE_NANOS, () -> drop(Closed.HANDLER, "this broker is isolated"));
         }
     }
 

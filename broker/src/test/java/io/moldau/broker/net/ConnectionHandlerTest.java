@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.broker.delayed.DeadlineWheel;
 import io.moldau.broker.delayed.Deadlines;
 import io.moldau.broker.quota.ClientQuotas;
+import io.moldau.broker.request.ClientRedirects;
 import io.moldau.broker.request.NodeRequestHandler;
 import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.RequestMetrics;
@@ -82,6 +83,8 @@ class ConnectionHandlerTest {
         }
     };
 
+    private final ClientRedirects redirects = new ClientRedirects();
+
     private void use(NetworkMemory other) {
         network = other;
         memory = other.clients.frames();
@@ -94,6 +97,7 @@ class ConnectionHandlerTest {
 
     private EmbeddedChannel connect(NetworkConfig config) {
         var router = RequestRouter.builder()
+                .redirects(redirects)
                 .on(ApiKey.HEARTBEAT, HeartbeatRequestData.class, (context, request) -> {
                     served.add(request.memberId());
                     assertThat(context.clientId()).isEqualTo("tester");
@@ -687,6 +691,22 @@ class ConnectionHandlerTest {
         channel.runPendingTasks();
         assertThat(correlationIds(channel)).containsExactly(2);
         assertThat(channel.isOpen()).isFalse();
+        channel.finishAndReleaseAll();
+    }
+
+    @Test
+    void aRedirectClosesAConnectionWhoseRequestKeepsWaiting() {
+        EmbeddedChannel channel = connect(NetworkConfig.DEFAULTS);
+        answerAtOnce = false;
+        channel.writeInbound(Unpooled.wrappedBuffer(heartbeat(1, "a")));
+
+        redirects.closeAll();
+        channel.runPendingTasks();
+        assertThat(channel.isOpen()).isTrue();
+        pass(2);
+
+        assertThat(channel.isOpen()).isFalse();
+        waiting.getFirst().respond(new HeartbeatResponseData());
         channel.finishAndReleaseAll();
     }
 
