@@ -35,6 +35,7 @@ final class LastingFaults {
     private final SplittableRandom random;
     private final Set<Integer> faulty = new HashSet<>();
     private final Set<Integer> unfitControllers = new HashSet<>();
+    private final Set<Integer> withoutLinks = new HashSet<>();
     private long lastFaultNanos;
 
     LastingFaults(SimulatedCluster cluster, Nemesis nemesis) {
@@ -61,6 +62,11 @@ final class LastingFaults {
     /// Whether the node must not stay the active controller.
     boolean isUnfitController(int node) {
         return unfitControllers.contains(node);
+    }
+
+    /// Whether this broker and another have both lost their links to all brokers.
+    boolean isOneOfTwoWithoutLinks(int broker) {
+        return withoutLinks.size() > 1 && withoutLinks.contains(broker);
     }
 
     long lastFaultNanos() {
@@ -139,7 +145,12 @@ final class LastingFaults {
                 disconnect(node, it -> it == other);
             }
             // As a firewall that blocks every port but that of Raft.
-            case LINKS_TO_BROKERS -> disconnect(node, scenario::isBroker);
+            case LINKS_TO_BROKERS -> {
+                disconnect(node, scenario::isBroker);
+                if (scenario.isBroker(node.id())) {
+                    withoutLinks.add(node.id());
+                }
+            }
             case LINKS_TO_CONTROLLERS -> disconnect(node, scenario::isController);
             case HUNG_DISK -> {
                 node.hangDiskUntil(endNanos);

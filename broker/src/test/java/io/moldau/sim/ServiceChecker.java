@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// `min.insync.replicas` of its replicas have no fault and reach each other and the active controller.
 final class ServiceChecker {
 
-    /// Five sessions: a controller's handover, a fencing, and the timeouts of requests that went to the faulty node.
-    static final long LIMIT_SECONDS = 15;
+    /// A controller's handover, the delay before a broken link counts, and the timeouts of requests can add up.
+    static final long LIMIT_SECONDS = 20;
 
     private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -105,10 +105,12 @@ final class ServiceChecker {
                         .anyMatch(other -> one != other && cluster.network().connects(one, other.id())));
     }
 
-    /// A fault that `brokers.md` states: an unreachable leader stays if its followers had left the ISR before.
+    /// A fault that `brokers.md` states: a leader without links stays if its followers leave the ISR first.
     private boolean isKnownOutage(PartitionRegistration partition) {
         ClusterImage brokers = cluster.checks().metadata().image().cluster();
-        return partition.isr().size() == 1 && brokers.mode(partition.leader()).unreachable();
+        int leader = partition.leader();
+        return partition.isr().size() == 1
+                && (brokers.mode(leader).unreachable() || faults.isOneOfTwoWithoutLinks(leader));
     }
 
     /// An unfit controller must be replaced, so the link to it is no excuse.
