@@ -7,6 +7,7 @@ import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.record.MetadataRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -24,7 +25,8 @@ import java.util.stream.Collectors;
 /// Transactions and share groups need a link between any two leaders. So if the controller connects to both ends of
 /// the broken links, and one reported broker is at an end of them all, that broker is marked after a delay.
 ///
-/// Pure: the caller makes the connections. Owned by the controller's thread. It holds one report for each broker.
+/// Pure: the caller makes the connections. Owned by the controller's thread. It holds one report for each broker,
+/// and one entry for each link of a marked broker.
 final class UnreachableBrokers {
 
     /// Followers repeat their reports four times a second.
@@ -51,8 +53,12 @@ final class UnreachableBrokers {
     private boolean pausing;
     private long probedNanos;
     // Of the last round.
+    private boolean trusted;
     private Set<Integer> reached = Set.of();
     private List<BrokenLink> reported = List.of();
+
+    /// Reported while one end has had the mode. A follower stops reporting before it has fetched its backlog.
+    private final Set<BrokenLink> wasBroken = new HashSet<>();
 
     private int suspect = NONE;
     private long suspectedNanos;
@@ -94,6 +100,9 @@ final class UnreachableBrokers {
         reported = reports.entrySet().stream()
                 .flatMap(it -> it.getValue().leaders().stream().map(leader -> new BrokenLink(it.getKey(), leader)))
                 .toList();
+        wasBroken.removeIf(link -> !cluster.mode(link.leader()).unreachable()
+                && !cluster.mode(link.follower()).unreachable());
+        wasBroken.addAll(reported);
         List<BrokenLink> links = reported.stream()
                 .filter(link -> reached.contains(link.follower()) && reached.contains(link.leader()))
                 .toList();
@@ -104,7 +113,8 @@ final class UnreachableBrokers {
                 records.add(mode.withUnreachable(false).toRecord(id));
             }
         });
-        if (2 * accepted.values().stream().filter(it -> it).count() < accepted.size()) {
+        trusted = 2 * reached.size() >= accepted.size();
+        if (!trusted) {
             return records;
         }
         accepted.forEach((id, reached) -> {
@@ -124,14 +134,14 @@ final class UnreachableBrokers {
 
     /// Whether a replica may take over from a leader that has this mode. The other end of a reported link may not: it
     /// lacks the latest records, and the leader could not follow it. The exception is a partition without another
-    /// candidate, if two followers, or one and this controller, cannot reach its leader.
+    /// candidate, if two followers cannot reach its leader, or one and this controller while the leader can follow.
     boolean mayTakeOver(ClusterImage cluster, PartitionRegistration partition, int replica, long nowNanos) {
-        if (!pausing || nowNanos - probedNanos > BROKEN_LINK_NANOS) {
-            // A controller that has just become active does not know the links yet.
+        if (!trusted || nowNanos - probedNanos > BROKEN_LINK_NANOS) {
+            // This controller has just become active, or its own network may be at fault.
             return false;
         }
         int leader = partition.leader();
-        IntPredicate linked = id -> reported.stream().noneMatch(link -> link.has(leader) && link.has(id));
+        IntPredicate linked = id -> wasBroken.stream().noneMatch(link -> link.has(leader) && link.has(id));
         if (linked.test(replica)) {
             return true;
         }
@@ -143,7 +153,8 @@ final class UnreachableBrokers {
         long witnesses = partition.isr().stream()
                 .filter(id -> reported.contains(new BrokenLink(id, leader)))
                 .count();
-        return !hasOther && (witnesses > 1 || !reached.contains(leader));
+        boolean couldFollow = !wasBroken.contains(new BrokenLink(leader, replica));
+        return !hasOther && (witnesses > 1 || (witnesses > 0 && couldFollow && !reached.contains(leader)));
     }
 
     /// Only a reported broker: the followers of one that only reports can still fetch. Of a pair either would do.

@@ -98,6 +98,36 @@ class UnreachableBrokersTest {
     }
 
     @Test
+    void aFollowerWhoseLinkHasJustReturnedDoesNotTakeOver() {
+        assertThat(rounds(4, () -> List.of(1, 2).forEach(follower -> report(follower, 0))))
+                .containsExactly(0);
+
+        assertThat(rounds(2, () -> report(2, 0))).containsExactly(0);
+
+        assertThat(leaderAfterVacating(List.of(0, 1))).isZero();
+    }
+
+    /// Brokers 0 and 2 can serve the partition, and broker 1 could not.
+    @Test
+    void aSplitBetweenZonesMovesNoLeadershipAcrossIt() {
+        report(1, 0, 2);
+        report(0, 1, 3);
+        assertThat(round(1, 3)).containsExactly(0, 2);
+
+        assertThat(leaderAfterVacating(List.of(0, 1, 2))).isZero();
+    }
+
+    @Test
+    void aControllerThatSuspectsItselfMovesNoLeader() {
+        assertThat(rounds(4, () -> report(1, 0))).containsExactly(0);
+
+        report(1, 0);
+        assertThat(round(3)).containsExactly(0);
+
+        assertThat(leaderAfterVacating(List.of(0, 1))).isZero();
+    }
+
+    @Test
     void aControllerThatDoesNotKnowTheLinksMovesNoLeader() {
         report(1, 0);
         assertThat(round(1, 2, 3)).containsExactly(0);
