@@ -1389,7 +1389,7 @@ tests:
               instance: "a:9644"
             exp_annotations:
               summary: "a:9644 knows a controller that belongs to another cluster"
-              description: "That controller lost its disk and founded a cluster of its own, or the address is wrong. The other controllers are used. Stop it, and leave the others running. `/ready` has the details."
+              description: "That controller lost its disk and founded a cluster of its own, or the address is wrong: stop it, and leave the others running. After `moldau quorum recover`, the former quorum is still in use: stop one of the two clusters. `/ready` has the details."
               runbook_url: "ops/docs/operations.md#moldauforeigncontroller"
   - interval: 30s
     name: MoldauVoterRecovering

@@ -177,8 +177,6 @@ public final class MetadataFetcher implements AutoCloseable {
                 .setIncarnation(MetadataRecords.id(
                         position.isNone() ? loader.image().cluster().incarnation() : position.incarnation()))
                 .setSeen(position.toRecord())
-                .addAllSupersededIncarnations(
-                        MetadataRecords.ids(loader.image().history().recovery().predecessors()))
                 .setBrokerId(brokerId)
                 .setBrokerEpoch(-1)
                 .setNextIndex(nextIndex)

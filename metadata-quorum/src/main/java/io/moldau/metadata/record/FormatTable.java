@@ -6,6 +6,7 @@ import static io.moldau.common.MoldauVersion.LEVEL_11;
 import static io.moldau.common.MoldauVersion.LEVEL_12;
 import static io.moldau.common.MoldauVersion.LEVEL_13;
 import static io.moldau.common.MoldauVersion.LEVEL_14;
+import static io.moldau.common.MoldauVersion.LEVEL_15;
 import static io.moldau.common.MoldauVersion.LEVEL_2;
 import static io.moldau.common.MoldauVersion.LEVEL_3;
 import static io.moldau.common.MoldauVersion.LEVEL_4;
@@ -372,7 +373,10 @@ final class FormatTable {
             row(LEVEL_14, "PartitionRecord", "history"),
             row(LEVEL_14, "SavedHistory", "partition history"),
             row(LEVEL_14, "SavedTopic", "histories"),
-            row(LEVEL_14, "UndeleteTopicRecord", "renamed"));
+            row(LEVEL_14, "UndeleteTopicRecord", "renamed"),
+
+            // Level 15: the brokers that use a quorum
+            row(LEVEL_15, "ControllerStatus", "brokers"));
 
     private FormatTable() {}
 

@@ -32,7 +32,8 @@ class ReleasedEncodingTest {
             Map.entry(11, "cc50a355"),
             Map.entry(12, "aa112d1f"),
             Map.entry(13, "7b137b17"),
-            Map.entry(14, "3534ae48"));
+            Map.entry(14, "3534ae48"),
+            Map.entry(15, "820216ed"));
 
     private final Map<String, String> encodings = new HashMap<>();
 

@@ -47,7 +47,10 @@ public enum MoldauVersion {
     LEVEL_13,
 
     /// The metadata records where a partition was added again or renamed.
-    LEVEL_14;
+    LEVEL_14,
+
+    /// A controller's status lists the brokers that use its quorum.
+    LEVEL_15;
 
     /// The name of the feature.
     public static final String FEATURE = "moldau.version";
@@ -56,7 +59,7 @@ public enum MoldauVersion {
     public static final MoldauVersion OLDEST = LEVEL_0;
 
     /// The highest level that this release can read and write.
-    public static final MoldauVersion LATEST = LEVEL_14;
+    public static final MoldauVersion LATEST = LEVEL_15;
 
     /// Empty if this release does not know the level.
     public static Optional<MoldauVersion> of(int level) {

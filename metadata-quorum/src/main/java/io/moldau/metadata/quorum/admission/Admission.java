@@ -10,6 +10,7 @@ import io.moldau.common.hazard.Hazard;
 import io.moldau.common.hazard.Hazards;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.MetadataRecovery;
 import io.moldau.metadata.message.ControllerStatus;
 import io.moldau.metadata.quorum.Voter;
 import io.moldau.metadata.quorum.admission.Standing.Phase;
@@ -113,6 +114,8 @@ public final class Admission implements AutoCloseable {
     private final AdmissionFiles files;
     private final Adoption adoption;
     private final Succession succession;
+    private final FormerQuorum formerQuorum;
+    private final QuorumService service = new QuorumService();
     private final boolean wasKafkaVoter;
     private final Peers peers;
     private final Standing standing;
@@ -153,7 +156,8 @@ public final class Admission implements AutoCloseable {
         this.standing = new Standing(firstPhase(settings, files, hadLog));
         this.ownStatus = new OwnStatus(settings, time, hadLog);
         this.adoption = new Adoption(settings.directory(), files);
-        this.succession = new Succession(settings.directory(), files, hazards, startNanos);
+        this.succession = new Succession(settings.directory(), files, hazards);
+        this.formerQuorum = new FormerQuorum(hazards, startNanos);
         AdoptedCopy copy = adoption.copy();
         this.wasKafkaVoter = copy != null && copy.voters().contains(settings.nodeId());
         if (copy != null) {
@@ -268,13 +272,14 @@ public final class Admission implements AutoCloseable {
                 surveys.request();
             }
             endRest();
-            response.complete(ByteBuffer.wrap(own.toByteArray()));
+            boolean fence = formerQuorum.mayFence(image.get(), List.of(theirs), time.nanoseconds());
+            response.complete(ByteBuffer.wrap((fence ? fencing(own) : own).toByteArray()));
             clones.meet(own, theirs, time.nanoseconds());
         });
         return response;
     }
 
-    /// A node reports the incarnations that a recovery has replaced. Never blocks.
+    /// A broker of an earlier release reports the incarnations that a recovery has replaced. Never blocks.
     public void superseded(List<Uuid> incarnations) {
         if (openRequests.tryAcquire()) {
             thread.later(0, () -> {
@@ -289,7 +294,6 @@ public final class Admission implements AutoCloseable {
     /// [#attach(Member)] with the applied metadata.
     public void attach(Member started, Supplier<MetadataImage> applied) {
         image = applied;
-        succession.attach(() -> applied.get().history().recovery());
         attach(started);
     }
 
@@ -494,23 +498,46 @@ public final class Admission implements AutoCloseable {
                 && state.hasMetadata()
                 && surveys.isIdle()
                 && clones.isIdle()
-                && !succession.isRecoveryUnfinished();
+                && !recovery().unfinished();
     }
 
     private void step(@Nullable MemberState state) throws IOException {
         if (state != null) {
             advance(state);
-            List<PeerAddress> former =
-                    succession.due(state, settings.address(), time.nanoseconds(), time.milliseconds());
-            if (!former.isEmpty()) {
-                var _ = peers.ask(former, status(state));
-            }
+            service.observe(state.hasLeader() && state.hasMetadata(), time.nanoseconds());
+            askFormerVoters(state);
         }
         if (surveys.begin(isWaiting(), state, time.nanoseconds())) {
             ask(state);
         }
         secondCluster.poll(time.nanoseconds());
+        formerQuorum.poll(time.nanoseconds());
         searchClones(state);
+    }
+
+    private MetadataRecovery recovery() {
+        return image.get().history().recovery();
+    }
+
+    private void askFormerVoters(MemberState state) {
+        List<PeerAddress> former =
+                formerQuorum.due(recovery(), state, settings.address(), time.nanoseconds(), time.milliseconds());
+        if (former.isEmpty()) {
+            return;
+        }
+        ControllerStatus own = status(state);
+        var _ = peers.ask(former, FormerQuorum.probe(own))
+                .thenAccept(result -> thread.later(0, () -> {
+                    if (formerQuorum.mayFence(image.get(), result.statuses().values(), time.nanoseconds())) {
+                        var _ = peers.ask(result.statuses().keySet(), fencing(own));
+                    }
+                }));
+    }
+
+    private ControllerStatus fencing(ControllerStatus own) {
+        return own.toBuilder()
+                .addAllSupersededIncarnations(MetadataRecords.ids(recovery().predecessors()))
+                .build();
     }
 
     private @Nullable MemberState memberState() throws IOException {
@@ -669,6 +696,7 @@ public final class Admission implements AutoCloseable {
                 .describe(standing.phase(), state)
                 .setSearching(clones.isSearching())
                 .addAllSupersededIncarnations(MetadataRecords.ids(succession.known(state)))
+                .addAllBrokers(service.brokers(image.get().cluster(), time.nanoseconds()))
                 .addAllOthers(settings.isFixed() ? settings.fixedAddresses() : peers.found())
                 .build();
     }

@@ -7,6 +7,7 @@ import io.moldau.metadata.message.ControllerAddress;
 import io.moldau.metadata.message.ControllerStatus;
 import io.moldau.metadata.quorum.transport.RaftMessage;
 import io.moldau.metadata.quorum.transport.RaftTransport;
+import io.moldau.metadata.record.MetadataRecords;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -123,7 +124,7 @@ final class Peers {
                             && !found.getKey().equals(status.getKey()));
             learn(status, own);
             // A name that several controllers share says nothing about where one of them is.
-            if (isOfCluster(status, own)
+            if (isOfQuorum(status, own)
                     && !status.getKey().isEmpty()
                     && PeerAddress.of(status.getController()).equals(response.getKey())
                     // It may be a clone of the process at the confirmed address.
@@ -153,7 +154,7 @@ final class Peers {
     /// @return whether there is an address to ask
     boolean learn(ControllerStatus status, ControllerStatus own) {
         int id = status.getController().getControllerId();
-        if (!isOfCluster(status, own) || id == own.getController().getControllerId()) {
+        if (!isOfQuorum(status, own) || id == own.getController().getControllerId()) {
             return false;
         }
         if (latest.size() < MAX_PEERS || latest.containsKey(id)) {
@@ -180,6 +181,12 @@ final class Peers {
                 && !address.equals(PeerAddress.of(own.getController()))
                 && hints.size() < MAX_PEERS
                 && hints.add(address);
+    }
+
+    /// A recovered copy of a voter has its cluster id and its key, but another incarnation.
+    private static boolean isOfQuorum(ControllerStatus status, ControllerStatus own) {
+        return isOfCluster(status, own)
+                && AdmissionRules.mayShareHistory(status, MetadataRecords.uuid(own.getIncarnation()));
     }
 
     static boolean isOfCluster(ControllerStatus status, ControllerStatus own) {

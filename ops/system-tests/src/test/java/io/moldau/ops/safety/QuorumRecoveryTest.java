@@ -16,6 +16,8 @@ import io.moldau.ops.cli.Tool;
 import io.moldau.ops.recovery.RecoveryTarget;
 import io.moldau.testing.Await;
 import io.moldau.testing.FreePorts;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -23,6 +25,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -182,6 +185,45 @@ class QuorumRecoveryTest {
         }
     }
 
+    /// The command could not reach the original, but the recovered controller can.
+    @Test
+    @RunsIn(Part.SAFETY)
+    void aDrillWithoutTheFlagDoesNotFenceTheOriginal() throws Exception {
+        Path original = folder.resolve("original");
+        Path brokerData = folder.resolve("broker");
+        Path drill = Files.createDirectory(folder.resolve("drill"));
+        Path brokerCopy = Files.createDirectory(folder.resolve("broker-copy"));
+        try (TestNode _ = controller(1, original);
+                TestNode broker = broker(brokerData)) {
+            succeed("topics create orders -b " + broker.bootstrapServers());
+        }
+        Volumes.copy(original, drill);
+        Volumes.copy(brokerData, brokerCopy);
+        succeed("quorum recover --data " + drill + " --confirm --from " + brokerCopy);
+
+        String bootstrap = "controller.quorum.bootstrap.servers";
+        String own = Objects.requireNonNull(controllers.get(2));
+        try (TestNode working = controller(1, original);
+                TestNode broker = broker(brokerData, bootstrap, Objects.requireNonNull(controllers.get(1)))) {
+            // A younger quorum looks like one that returns after a disaster.
+            Thread.sleep(Duration.ofSeconds(36));
+            TestNode recovered = controller(1, drill, "listeners", "CONTROLLER://" + own, bootstrap, own);
+            try (recovered) {
+                // It has joined the recovered quorum before it learns the original's address.
+                broker(brokerCopy, bootstrap, own).close();
+                try (TestNode copy = broker(brokerCopy)) {
+                    Await.whileTrue(() -> !raises(recovered, Hazard.FOREIGN_CONTROLLER));
+                    send(copy, "drilled");
+                    recovered.close();
+                    Await.whileTrue(() -> !raises(copy, Hazard.FOREIGN_METADATA));
+                }
+            }
+            succeed("topics create later -b " + broker.bootstrapServers());
+            send(broker, "after");
+            assertThat(raises(working, Hazard.CONTROLLER_SUPERSEDED)).isFalse();
+        }
+    }
+
     /// Its sole replicas would accept writes from the original's clients.
     @Test
     void aVoterThatWasConvertedToARehearsalByMistakeEnds() throws Exception {
@@ -266,9 +308,8 @@ class QuorumRecoveryTest {
         return TestNode.start(data, settings.toArray(String[]::new));
     }
 
-    private TestNode broker(Path data) throws InterruptedException {
-        return TestNode.start(
-                data,
+    private TestNode broker(Path data, String... more) throws InterruptedException {
+        var settings = new ArrayList<>(List.of(
                 "node.id",
                 "9",
                 "process.roles",
@@ -278,7 +319,9 @@ class QuorumRecoveryTest {
                 "broker.heartbeat.interval.ms",
                 "200",
                 "controller.quorum.bootstrap.servers",
-                String.join(",", controllers.values()));
+                String.join(",", controllers.values())));
+        settings.addAll(List.of(more));
+        return TestNode.start(data, settings.toArray(String[]::new));
     }
 
     private static boolean raises(TestNode node, Hazard kind) {

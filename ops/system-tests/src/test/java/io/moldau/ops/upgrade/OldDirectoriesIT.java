@@ -44,7 +44,8 @@ class OldDirectoriesIT {
             Map.entry("level-11", 11),
             Map.entry("level-12", 12),
             Map.entry("level-13", 13),
-            Map.entry("level-14", 14)));
+            Map.entry("level-14", 14),
+            Map.entry("level-15", 15)));
 
     @TempDir
     private Path folder;

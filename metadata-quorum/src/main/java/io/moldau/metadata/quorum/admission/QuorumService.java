@@ -1,0 +1,49 @@
+package io.moldau.metadata.quorum.admission;
+
+import io.moldau.metadata.image.ClusterImage;
+import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.metadata.record.RegisterBrokerRecord;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/// Whether this controller's quorum is in service, so that its metadata shows which brokers use it now. That of
+/// voters which have just returned still lists the brokers of the time when they stopped.
+///
+/// Pure. Used under the monitor of its [Admission].
+final class QuorumService {
+    /// By then a quorum has fenced its absent brokers, with the default session timeout.
+    private static final long SETTLED_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /// An election does not interrupt the service. A resting admission looks only once in 5 s.
+    private static final long GAP_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+    private boolean hadLeader;
+    private long firstLeaderNanos;
+    private long lastLeaderNanos;
+
+    void observe(boolean hasLeader, long nowNanos) {
+        if (!hasLeader) {
+            hadLeader &= nowNanos - lastLeaderNanos <= GAP_NANOS;
+            return;
+        }
+        if (!hadLeader) {
+            hadLeader = true;
+            firstLeaderNanos = nowNanos;
+        }
+        lastLeaderNanos = nowNanos;
+    }
+
+    /// For this controller's status. Empty unless the quorum is in service.
+    List<RegisterBrokerRecord> brokers(ClusterImage cluster, long nowNanos) {
+        if (!hadLeader || nowNanos - firstLeaderNanos < SETTLED_NANOS) {
+            return List.of();
+        }
+        return cluster.brokers().stream()
+                .map(broker -> RegisterBrokerRecord.newBuilder()
+                        .setBrokerId(broker.id())
+                        .setFenced(broker.fenced())
+                        .addAllLogDirs(MetadataRecords.ids(broker.logDirs()))
+                        .build())
+                .toList();
+    }
+}

@@ -1,0 +1,149 @@
+package io.moldau.metadata.quorum.admission;
+
+import static io.moldau.metadata.controller.TestImages.apply;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.common.Uuid;
+import io.moldau.common.hazard.Hazard;
+import io.moldau.common.hazard.Hazards;
+import io.moldau.metadata.controller.TestImages;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.MetadataRecovery;
+import io.moldau.metadata.message.ControllerStatus;
+import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.metadata.record.RegisterBrokerRecord;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Brokers are written as `0 1f 2n`: `f` is fenced, and `n` has a new log directory.
+class FormerQuorumTest {
+    private static final Uuid FORMER = new Uuid(7, 7);
+    private static final MetadataRecovery RECOVERY =
+            new MetadataRecovery(List.of(FORMER), 1, 1, 0, List.of(), List.of(), true);
+
+    private final Hazards hazards = new Hazards();
+    private final FormerQuorum former = new FormerQuorum(hazards, 0);
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            voters that have just returned            | 0       | ''       | true
+            the same before a broker has joined       | ''      | ''       | true
+            the other side of a split                 | 2       | 0 1 2f   | true
+            a split, with replaced brokers            | 0n 1n 2 | 0 1 2f   | true
+            a split, and the moved broker is down     | 2f      | 0 1 2f   | true
+            a drill without brokers                   | ''      | 0 1 2f   | false
+            a drill on copies                         | 0 1 2   | 0 1 2    | false
+            a drill while an original broker is down  | 0 1 2   | 0f 1 2f  | false
+            a drill whose copies have stopped         | 0f 1f   | 0f 1 2   | false
+            a drill with empty brokers                | 0n 1n   | 0 1 2f   | false
+            a drill with a broker of its own          | 5       | 0 1 2f   | false
+            """)
+    void aQuorumInServiceIsFencedOnlyIfItHasLostABroker(String name, String here, String there, boolean fenced) {
+        assertThat(mayFence(here, there, 0)).as(name).isEqualTo(fenced);
+        assertThat(hazards.count(Hazard.FOREIGN_CONTROLLER)).isEqualTo(fenced ? 0 : 1);
+    }
+
+    @Test
+    void aBrokerThatHasJustMovedDelaysTheFenceUntilItsSessionEnds() {
+        assertThat(mayFence("2", "0 1 2", 0)).isFalse();
+        assertThat(mayFence("2", "0 1 2f", 18)).isTrue();
+    }
+
+    @Test
+    void anOriginalThatRestartsIsNotTakenForALostQuorum() {
+        assertThat(mayFence("0", "0 1", 0)).isFalse();
+        assertThat(mayFence("0", "", 10)).isFalse();
+    }
+
+    @Test
+    void afterAMinuteACopyNeverFences() {
+        assertThat(mayFence("0", "0 1", 0)).isFalse();
+        assertThat(mayFence("0", "0 1", 50)).isFalse();
+        assertThat(mayFence("0", "0 1", 60)).isFalse();
+
+        assertThat(mayFence("0", "0f 1", 70)).isFalse();
+        assertThat(mayFence("0", "", 3600)).isFalse();
+    }
+
+    @Test
+    void theHazardEndsAMinuteAfterTheLastResponse() {
+        assertThat(mayFence("0", "0", 0)).isFalse();
+        former.poll(nanos(59));
+        assertThat(hazards.all()).hasSize(1);
+        former.poll(nanos(60));
+        assertThat(hazards.all()).isEmpty();
+    }
+
+    @Test
+    void theNewestMetadataDecides() {
+        ControllerStatus lagging = status("0f 1").setCommittedIndex(5).build();
+        ControllerStatus current = status("0 1").setCommittedIndex(6).build();
+        ControllerStatus restarted = status("").setCommittedIndex(7).build();
+
+        assertThat(former.mayFence(recovered("0"), List.of(lagging, current, restarted), 0))
+                .isFalse();
+    }
+
+    @Test
+    void fencedVotersAndStrangersRaiseNothing() {
+        ControllerStatus fenced = status("0")
+                .addSupersededIncarnations(MetadataRecords.id(FORMER))
+                .build();
+        ControllerStatus stranger =
+                status("0").setIncarnation(MetadataRecords.id(new Uuid(8, 8))).build();
+
+        assertThat(former.mayFence(recovered("0"), List.of(fenced, stranger), 0))
+                .isFalse();
+        assertThat(hazards.all()).isEmpty();
+    }
+
+    @Test
+    void aQuorumIsInServiceAfterThirtySecondsAndThroughAnElection() {
+        var service = new QuorumService();
+        var cluster = TestImages.withBrokers(2).cluster();
+        service.observe(true, nanos(0));
+        assertThat(service.brokers(cluster, nanos(29))).isEmpty();
+
+        service.observe(true, nanos(30));
+        service.observe(false, nanos(45));
+        assertThat(service.brokers(cluster, nanos(45))).containsExactlyElementsOf(brokers("0 1"));
+
+        service.observe(false, nanos(46));
+        service.observe(true, nanos(47));
+        assertThat(service.brokers(cluster, nanos(76))).isEmpty();
+    }
+
+    private boolean mayFence(String here, String there, int second) {
+        former.poll(nanos(second));
+        return former.mayFence(recovered(here), List.of(status(there).build()), nanos(second));
+    }
+
+    private static MetadataImage recovered(String brokers) {
+        MetadataImage image = apply(TestImages.empty(), List.of(RECOVERY.toRecord()));
+        return apply(image, brokers(brokers).stream().map(MetadataRecords::of).toList());
+    }
+
+    private static ControllerStatus.Builder status(String brokers) {
+        return ControllerStatus.newBuilder()
+                .setIncarnation(MetadataRecords.id(FORMER))
+                .addAllBrokers(brokers(brokers));
+    }
+
+    private static List<RegisterBrokerRecord> brokers(String text) {
+        return List.of(text.split(" ", -1)).stream()
+                .filter(word -> !word.isEmpty())
+                .map(word -> RegisterBrokerRecord.newBuilder()
+                        .setBrokerId(word.charAt(0) - '0')
+                        .setFenced(word.endsWith("f"))
+                        .addLogDirs(MetadataRecords.id(new Uuid(word.endsWith("n") ? 61 : 60, word.charAt(0) - '0')))
+                        .build())
+                .toList();
+    }
+
+    private static long nanos(int seconds) {
+        return TimeUnit.SECONDS.toNanos(seconds);
+    }
+}

@@ -1,0 +1,110 @@
+package io.moldau.metadata.quorum.admission;
+
+import static io.moldau.metadata.controller.TestImages.apply;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.common.FaultHandler;
+import io.moldau.common.Uuid;
+import io.moldau.common.hazard.Hazard;
+import io.moldau.common.hazard.Hazards;
+import io.moldau.metadata.controller.TestImages;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.MetadataRecovery;
+import io.moldau.metadata.quorum.transport.InMemoryRaftNetwork;
+import io.moldau.metadata.record.EndpointRecord;
+import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.testing.Await;
+import io.moldau.testing.MockTime;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// An original voter on host 1, and a controller on host 2 that was recovered from its directory.
+class SuccessionTest {
+    private static final Uuid ORIGINAL = new Uuid(7, 7);
+    private static final String KEY = "1.directory";
+
+    private final InMemoryRaftNetwork network = new InMemoryRaftNetwork();
+    private final MockTime time = new MockTime();
+    private final Hazards hazards = new Hazards();
+    private final FaultHandler.Recording faults = new FaultHandler.Recording();
+
+    @TempDir
+    private Path folder;
+
+    @AfterEach
+    void nothingFailed() {
+        assertThat(faults.faults()).isEmpty();
+    }
+
+    @Test
+    void aCopyLeavesAQuorumInServiceAloneAlthoughItsSettingsNameIt() throws IOException {
+        MetadataImage serving = TestImages.withBrokers(2);
+        try (Admission original = inService(start(1, ORIGINAL, serving));
+                Admission copy = start(2, new Uuid(8, 8), recovered(serving, true), address(1))) {
+            Await.until("the hazard", () -> hazards.count(Hazard.FOREIGN_CONTROLLER) > 0);
+            Await.until("the copy's survey", () -> !copy.isSearchingForClones());
+            Await.until("the original's rest", original::isResting);
+
+            assertThat(original.isSuperseded()).isFalse();
+            assertThat(original.addressOf(KEY)).isNotEqualTo(address(2));
+        }
+    }
+
+    @Test
+    void aQuorumThatHasLostABrokerIsFenced() throws IOException {
+        MetadataImage both = TestImages.withBrokers(2);
+        MetadataImage split = apply(
+                both, List.of(MetadataRecords.of(TestImages.broker(0, true).toRecord())));
+        try (Admission original = inService(start(1, ORIGINAL, split));
+                Admission _ = start(2, new Uuid(8, 8), recovered(TestImages.withBrokers(1), true))) {
+            Await.until("the fence", original::isSuperseded);
+        }
+    }
+
+    @Test
+    void aReturningVoterIsFencedByTheResponseToItsOwnSurvey() throws IOException {
+        MetadataImage stale = TestImages.withBrokers(2);
+        try (Admission _ = start(2, new Uuid(8, 8), recovered(stale, false));
+                Admission original = start(1, ORIGINAL, stale, address(2))) {
+            Await.until("the fence", original::isSuperseded);
+        }
+    }
+
+    private Admission inService(Admission voter) {
+        Await.until("the rest", voter::isResting);
+        time.advanceMillis(30_000);
+        return voter;
+    }
+
+    private static MetadataImage recovered(MetadataImage image, boolean knowsAddress) {
+        var former = EndpointRecord.newBuilder()
+                .setHost(address(1).host())
+                .setPort(address(1).port())
+                .build();
+        var recovery = new MetadataRecovery(
+                List.of(ORIGINAL), 1, 1, 0, knowsAddress ? List.of(former) : List.of(), List.of(), true);
+        return apply(image, List.of(recovery.toRecord()));
+    }
+
+    private Admission start(int host, Uuid incarnation, MetadataImage image, PeerAddress... listed) throws IOException {
+        Path directory = Files.createDirectory(folder.resolve("host-" + host));
+        Files.createFile(directory.resolve("commit.mark"));
+        var settings = new AdmissionSettings(host, directory, address(host), List.of(), List.of(listed), false, 0, "");
+        var admission = Admission.start(settings, network.from(host), time, hazards, faults);
+        var end = new LogPosition(1, 5);
+        admission.attach(
+                () -> new Admission.MemberState(KEY, incarnation, 1, end, end, end, true, true, true, 1, List.of()),
+                () -> image);
+        network.attach(host, (_, request) -> admission.onStatus(request));
+        return admission;
+    }
+
+    private static PeerAddress address(int host) {
+        return new PeerAddress(InMemoryRaftNetwork.host(host), InMemoryRaftNetwork.port());
+    }
+}
