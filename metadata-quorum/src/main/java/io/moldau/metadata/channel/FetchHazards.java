@@ -51,6 +51,11 @@ final class FetchHazards {
         hazards.raise(foreign ? Hazard.FOREIGN_METADATA : Hazard.STALE_METADATA, "", cause(response) + REMEDY);
     }
 
+    /// Whether no metadata was accepted since a refusal at least that long ago.
+    boolean isRefusedFor(long nanos, long nowNanos) {
+        return refusing && nowNanos - refusedSinceNanos >= nanos;
+    }
+
     /// A controller of an older release appends advice that destroys data.
     static String cause(FetchMetadataResponse response) {
         String cause = response.getErrorMessage().replace(": empty the broker's directories to join", "");

@@ -20,6 +20,7 @@ import io.moldau.metadata.message.SnapshotId;
 import io.moldau.metadata.record.MetadataRecords;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -42,6 +43,7 @@ public final class MetadataFetcher implements AutoCloseable {
     private static final int MAX_WAIT_MS = 10_000;
     private static final long MIN_BACKOFF_MS = 50;
     private static final long MAX_BACKOFF_MS = 1000;
+    private static final long FENCING_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final int brokerId;
     private final Uuid clusterId;
@@ -177,6 +179,7 @@ public final class MetadataFetcher implements AutoCloseable {
                 .setIncarnation(MetadataRecords.id(
                         position.isNone() ? loader.image().cluster().incarnation() : position.incarnation()))
                 .setSeen(position.toRecord())
+                .addAllSupersededIncarnations(MetadataRecords.ids(superseded()))
                 .setBrokerId(brokerId)
                 .setBrokerEpoch(-1)
                 .setNextIndex(nextIndex)
@@ -193,6 +196,14 @@ public final class MetadataFetcher implements AutoCloseable {
                         fetched(channel, position, response);
                     }
                 }));
+    }
+
+    /// The incarnations whose voters this node fences. Those that keep refusing it are in service, so this node may
+    /// belong to a drill, and must not fence one of them when it restarts.
+    private List<Uuid> superseded() {
+        return hazards.isRefusedFor(FENCING_NANOS, time.nanoseconds())
+                ? List.of()
+                : loader.image().history().recovery().predecessors();
     }
 
     private void enqueue(Runnable task) {

@@ -265,8 +265,11 @@ public final class Admission implements AutoCloseable {
             if (theirs.getHasLog()) {
                 addressedAsVoter();
             }
-            succession.learn(MetadataRecords.uuids(theirs.getSupersededIncarnationsList()), memberState());
+            learnOfRecovery(theirs, memberState());
             ControllerStatus own = status(memberState());
+            if (!isSuperseded() && service.isInService(time.nanoseconds()) && FormerQuorum.isProbe(theirs, own)) {
+                succession.probed(theirs.getController().getControllerId(), time.nanoseconds());
+            }
             witness.observe(theirs);
             if (peers.learn(theirs, own)) {
                 surveys.request();
@@ -279,12 +282,14 @@ public final class Admission implements AutoCloseable {
         return response;
     }
 
-    /// A broker of an earlier release reports the incarnations that a recovery has replaced. Never blocks.
+    /// A broker reports the incarnations that a recovery has replaced. Never blocks.
     public void superseded(List<Uuid> incarnations) {
         if (openRequests.tryAcquire()) {
             thread.later(0, () -> {
                 openRequests.release();
-                succession.learn(incarnations, memberState());
+                if (!service.isInService(time.nanoseconds())) {
+                    succession.learn(incarnations, memberState());
+                }
             });
         }
     }
@@ -512,7 +517,16 @@ public final class Admission implements AutoCloseable {
         }
         secondCluster.poll(time.nanoseconds());
         formerQuorum.poll(time.nanoseconds());
+        succession.poll(time.nanoseconds());
         searchClones(state);
+    }
+
+    /// A quorum in service believes only a recovered controller, which has compared their brokers.
+    private void learnOfRecovery(ControllerStatus theirs, @Nullable MemberState state) throws IOException {
+        boolean fromFencedVoter = theirs.getSupersededIncarnationsList().contains(theirs.getIncarnation());
+        if (!fromFencedVoter || !service.isInService(time.nanoseconds())) {
+            succession.learn(MetadataRecords.uuids(theirs.getSupersededIncarnationsList()), state);
+        }
     }
 
     private MetadataRecovery recovery() {
@@ -582,7 +596,7 @@ public final class Admission implements AutoCloseable {
         MemberState state = memberState();
         ControllerStatus own = status(state);
         for (ControllerStatus theirs : result.statuses().values()) {
-            succession.learn(MetadataRecords.uuids(theirs.getSupersededIncarnationsList()), state);
+            learnOfRecovery(theirs, state);
             witness.observe(theirs);
         }
         peers.learn(result, own);

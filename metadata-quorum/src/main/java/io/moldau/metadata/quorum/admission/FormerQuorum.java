@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// After a disaster it must: two returning voters are a majority again. After a drill on copies it must not, since
 /// they are production's. So a quorum that is [in service][QuorumService] is fenced only if it has lost a broker to
-/// this one, and no log directory is in use in both.
+/// this one. If it was seen to use all log directories that have joined this one, this one is a copy.
 ///
 /// Sends nothing itself. Owned by the admission's thread.
 final class FormerQuorum {
@@ -29,7 +29,7 @@ final class FormerQuorum {
     /// Later the addresses are likely to be somebody else's.
     private static final long NOTIFY_MS = TimeUnit.DAYS.toMillis(30);
 
-    /// Longer than a quorum needs to fence a broker that has moved here.
+    /// Long enough for the surviving brokers of a disaster to join.
     private static final long CERTAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private static final String SUBJECT = "former quorum";
@@ -80,6 +80,13 @@ final class FormerQuorum {
                 .build();
     }
 
+    static boolean isProbe(ControllerStatus theirs, ControllerStatus own) {
+        return theirs.getController().getHost().isEmpty()
+                && theirs.getCurrentTerm() > own.getCurrentTerm()
+                && Peers.isOfCluster(theirs, own)
+                && !AdmissionRules.mayShareHistory(theirs, MetadataRecords.uuid(own.getIncarnation()));
+    }
+
     /// Whether to fence the former voters among these controllers; false if there are none.
     boolean mayFence(MetadataImage recovered, Collection<ControllerStatus> statuses, long nowNanos) {
         List<ControllerStatus> former = statuses.stream()
@@ -93,28 +100,23 @@ final class FormerQuorum {
                 .filter(it -> it.getBrokersCount() > 0)
                 .max(Comparator.comparingLong(ControllerStatus::getCommittedIndex))
                 .orElse(null);
-        if (!isCopy && (serving == null ? !sparing : hasLostABroker(serving, recovered.cluster()))) {
+        List<RegisterBrokerRecord> shared = serving == null ? List.of() : inBoth(serving, recovered.cluster());
+        boolean hasLostABroker = shared.stream().anyMatch(RegisterBrokerRecord::getFenced);
+        if (!isCopy && (serving == null ? !sparing : hasLostABroker)) {
             return true;
         }
+        isCopy |= !shared.isEmpty();
         spare(serving == null ? former.getFirst() : serving, nowNanos);
         return false;
     }
 
-    /// A recovery drops all registrations, so every broker that is registered here has joined since.
-    private static boolean hasLostABroker(ControllerStatus former, ClusterImage here) {
-        boolean lost = false;
-        for (RegisterBrokerRecord there : former.getBrokersList()) {
-            BrokerRegistration joined = here.broker(there.getBrokerId());
-            if (joined == null) {
-                continue;
-            }
-            if (there.getFenced()) {
-                lost = true;
-            } else if (MetadataRecords.uuids(there.getLogDirsList()).stream().anyMatch(joined.logDirs()::contains)) {
-                return false;
-            }
-        }
-        return lost;
+    /// The former quorum's brokers whose log directory has joined this one: a recovery drops all registrations.
+    private static List<RegisterBrokerRecord> inBoth(ControllerStatus former, ClusterImage here) {
+        return former.getBrokersList().stream()
+                .filter(there -> here.broker(there.getBrokerId()) instanceof BrokerRegistration joined
+                        && MetadataRecords.uuids(there.getLogDirsList()).stream()
+                                .anyMatch(joined.logDirs()::contains))
+                .toList();
     }
 
     private void spare(ControllerStatus voter, long nowNanos) {
@@ -131,6 +133,8 @@ final class FormerQuorum {
                         + voter.getController().getControllerId() + " at " + PeerAddress.of(voter.getController())
                         + "), so it is not fenced, and two clusters have the same id. If this is a drill, stop its"
                         + " nodes and repeat it with 'moldau quorum recover --rehearsal'. If this cluster is to"
-                        + " continue, stop the other's controllers and move their __cluster_metadata aside.");
+                        + " continue, the other's later changes and records are lost. Then stop all its nodes, move"
+                        + " their __cluster_metadata aside, name this controller in their"
+                        + " controller.quorum.bootstrap.servers instead of controller.quorum.voters, and start them.");
     }
 }

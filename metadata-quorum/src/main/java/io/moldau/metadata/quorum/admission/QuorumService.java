@@ -33,9 +33,13 @@ final class QuorumService {
         lastLeaderNanos = nowNanos;
     }
 
+    boolean isInService(long nowNanos) {
+        return hadLeader && nowNanos - firstLeaderNanos >= SETTLED_NANOS;
+    }
+
     /// For this controller's status. Empty unless the quorum is in service.
     List<RegisterBrokerRecord> brokers(ClusterImage cluster, long nowNanos) {
-        if (!hadLeader || nowNanos - firstLeaderNanos < SETTLED_NANOS) {
+        if (!isInService(nowNanos)) {
             return List.of();
         }
         return cluster.brokers().stream()

@@ -8,20 +8,25 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Fences this voter once it hears that `moldau quorum recover` has replaced its quorum.
 ///
-/// A recovered controller names the replaced incarnations in its status when [FormerQuorum] has decided so, and a
-/// fenced voter names its own. A controller whose log is of such an incarnation stores that, and from then on
-/// neither votes, follows nor serves.
+/// A recovered controller names the replaced incarnations in its status when [FormerQuorum] has decided so, a
+/// broker names them in its fetches, and a fenced voter names its own. A controller whose log is of such an
+/// incarnation stores that, and from then on neither votes, follows nor serves.
 ///
 /// Changed under the monitor of its [Admission]; [#isSuperseded] is for any thread.
 final class Succession {
+    private static final String SUBJECT = "recovered controller";
+    private static final long SILENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private final AdmissionFiles files;
     private final Hazards hazards;
     private final Path directory;
     private volatile boolean superseded;
+    private long probedNanos;
 
     Succession(Path directory, AdmissionFiles files, Hazards hazards) throws IOException {
         this.directory = directory;
@@ -52,6 +57,23 @@ final class Succession {
                 && files.hasLog()) {
             fence();
             files.markSuperseded();
+        }
+    }
+
+    /// A recovered controller has asked this one, whose quorum is in service, for its status.
+    void probed(int controllerId, long nowNanos) {
+        probedNanos = nowNanos;
+        hazards.raise(
+                Hazard.FOREIGN_CONTROLLER,
+                SUBJECT,
+                "A controller with id " + controllerId + " runs on metadata that 'moldau quorum recover' took from"
+                        + " this quorum, so two clusters have the same id. If that is a drill, stop it. Otherwise"
+                        + " stop one of the clusters; that controller's hazard has the steps.");
+    }
+
+    void poll(long nowNanos) {
+        if (superseded || nowNanos - probedNanos >= SILENCE_NANOS) {
+            hazards.clear(Hazard.FOREIGN_CONTROLLER, SUBJECT);
         }
     }
 

@@ -322,7 +322,7 @@ public final class RatisQuorum implements MetadataQuorum {
 
     @Override
     public void superseded(List<Uuid> incarnations) {
-        // Brokers of earlier releases send them with every fetch.
+        // Every fetch of a recovered cluster's brokers comes here.
         if (!applied.image().history().recovery().predecessors().containsAll(incarnations)) {
             admission.superseded(incarnations);
         }

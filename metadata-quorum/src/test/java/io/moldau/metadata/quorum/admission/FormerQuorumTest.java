@@ -33,12 +33,13 @@ class FormerQuorumTest {
             the same before a broker has joined       | ''      | ''       | true
             the other side of a split                 | 2       | 0 1 2f   | true
             a split, with replaced brokers            | 0n 1n 2 | 0 1 2f   | true
+            a split, with a broker from a snapshot    | 1 2     | 0 1 2f   | true
             a split, and the moved broker is down     | 2f      | 0 1 2f   | true
             a drill without brokers                   | ''      | 0 1 2f   | false
             a drill on copies                         | 0 1 2   | 0 1 2    | false
-            a drill while an original broker is down  | 0 1 2   | 0f 1 2f  | false
-            a drill whose copies have stopped         | 0f 1f   | 0f 1 2   | false
-            a drill with empty brokers                | 0n 1n   | 0 1 2f   | false
+            a drill while another broker is down      | 0 1     | 0 1 2f   | false
+            a drill whose copies have stopped         | 0f 1f   | 0 1 2    | false
+            a drill with empty brokers                | 0n 1n   | 0 1f 2f  | false
             a drill with a broker of its own          | 5       | 0 1 2f   | false
             """)
     void aQuorumInServiceIsFencedOnlyIfItHasLostABroker(String name, String here, String there, boolean fenced) {
@@ -47,22 +48,28 @@ class FormerQuorumTest {
     }
 
     @Test
-    void aBrokerThatHasJustMovedDelaysTheFenceUntilItsSessionEnds() {
+    void theFenceWaitsForASurvivingBrokerToJoin() {
+        assertThat(mayFence("", "0 1 2f", 0)).isFalse();
+        assertThat(mayFence("2", "0 1 2f", 5)).isTrue();
+    }
+
+    @Test
+    void aDirectoryThatWasInUseInBothProvesACopy() {
         assertThat(mayFence("2", "0 1 2", 0)).isFalse();
-        assertThat(mayFence("2", "0 1 2f", 18)).isTrue();
+        assertThat(mayFence("2", "0 1 2f", 1)).isFalse();
     }
 
     @Test
     void anOriginalThatRestartsIsNotTakenForALostQuorum() {
-        assertThat(mayFence("0", "0 1", 0)).isFalse();
-        assertThat(mayFence("0", "", 10)).isFalse();
+        assertThat(mayFence("", "0 1", 0)).isFalse();
+        assertThat(mayFence("", "", 10)).isFalse();
     }
 
     @Test
     void afterAMinuteACopyNeverFences() {
-        assertThat(mayFence("0", "0 1", 0)).isFalse();
-        assertThat(mayFence("0", "0 1", 50)).isFalse();
-        assertThat(mayFence("0", "0 1", 60)).isFalse();
+        assertThat(mayFence("", "0 1", 0)).isFalse();
+        assertThat(mayFence("", "0 1", 50)).isFalse();
+        assertThat(mayFence("", "0 1", 60)).isFalse();
 
         assertThat(mayFence("0", "0f 1", 70)).isFalse();
         assertThat(mayFence("0", "", 3600)).isFalse();

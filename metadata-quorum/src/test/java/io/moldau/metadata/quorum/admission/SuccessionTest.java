@@ -10,6 +10,7 @@ import io.moldau.common.hazard.Hazards;
 import io.moldau.metadata.controller.TestImages;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.MetadataRecovery;
+import io.moldau.metadata.quorum.Voter;
 import io.moldau.metadata.quorum.transport.InMemoryRaftNetwork;
 import io.moldau.metadata.record.EndpointRecord;
 import io.moldau.metadata.record.MetadataRecords;
@@ -19,6 +20,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,7 +33,7 @@ class SuccessionTest {
 
     private final InMemoryRaftNetwork network = new InMemoryRaftNetwork();
     private final MockTime time = new MockTime();
-    private final Hazards hazards = new Hazards();
+    private final Map<Integer, Hazards> hazards = Map.of(1, new Hazards(), 2, new Hazards());
     private final FaultHandler.Recording faults = new FaultHandler.Recording();
 
     @TempDir
@@ -46,7 +49,9 @@ class SuccessionTest {
         MetadataImage serving = TestImages.withBrokers(2);
         try (Admission original = inService(start(1, ORIGINAL, serving));
                 Admission copy = start(2, new Uuid(8, 8), recovered(serving, true), address(1))) {
-            Await.until("the hazard", () -> hazards.count(Hazard.FOREIGN_CONTROLLER) > 0);
+            Await.until(
+                    "the hazards of both",
+                    () -> hazards.values().stream().allMatch(it -> it.count(Hazard.FOREIGN_CONTROLLER) == 1));
             Await.until("the copy's survey", () -> !copy.isSearchingForClones());
             Await.until("the original's rest", original::isResting);
 
@@ -75,6 +80,27 @@ class SuccessionTest {
         }
     }
 
+    @Test
+    void aBrokerFencesOnlyAVoterThatIsNotInService() throws IOException {
+        MetadataImage image = TestImages.withBrokers(2);
+        try (Admission serving = inService(start(1, ORIGINAL, image));
+                Admission restarted = start(2, ORIGINAL, image)) {
+            serving.superseded(List.of(ORIGINAL));
+            restarted.superseded(List.of(ORIGINAL));
+            Await.until("the fence", restarted::isSuperseded);
+
+            // The response shows that the first one has also processed the broker's report.
+            assertThat(restarted
+                            .statuses(List.of(new Voter(
+                                    1, Uuid.ZERO, address(1).host(), address(1).port())))
+                            .join())
+                    .singleElement()
+                    .satisfies(
+                            it -> assertThat(it.getSupersededIncarnationsList()).isEmpty());
+            assertThat(serving.isSuperseded()).isFalse();
+        }
+    }
+
     private Admission inService(Admission voter) {
         Await.until("the rest", voter::isResting);
         time.advanceMillis(30_000);
@@ -95,10 +121,13 @@ class SuccessionTest {
         Path directory = Files.createDirectory(folder.resolve("host-" + host));
         Files.createFile(directory.resolve("commit.mark"));
         var settings = new AdmissionSettings(host, directory, address(host), List.of(), List.of(listed), false, 0, "");
-        var admission = Admission.start(settings, network.from(host), time, hazards, faults);
+        var admission =
+                Admission.start(settings, network.from(host), time, Objects.requireNonNull(hazards.get(host)), faults);
         var end = new LogPosition(1, 5);
+        String key = incarnation.equals(ORIGINAL) ? host + ".directory" : KEY;
+        long term = incarnation.equals(ORIGINAL) ? 1 : 1_000;
         admission.attach(
-                () -> new Admission.MemberState(KEY, incarnation, 1, end, end, end, true, true, true, 1, List.of()),
+                () -> new Admission.MemberState(key, incarnation, term, end, end, end, true, true, true, 1, List.of()),
                 () -> image);
         network.attach(host, (_, request) -> admission.onStatus(request));
         return admission;
