@@ -820,6 +820,12 @@ public final class Partition {
 
     // --- who waits ---
 
+    void downloadEnded() {
+        for (PartitionWatcher watcher : watchers) {
+            watcher.downloadEnded();
+        }
+    }
+
     /// The watcher is told of every change from now on.
     public void watch(PartitionWatcher watcher) {
         synchronized (watcherLock) {

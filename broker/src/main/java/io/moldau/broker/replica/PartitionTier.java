@@ -13,6 +13,7 @@ import io.moldau.metadata.image.TierPointer;
 import io.moldau.metadata.partition.EpochGenerations;
 import io.moldau.metadata.partition.PartitionRegistration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -70,7 +71,24 @@ public record PartitionTier(Partition partition) {
 
     /// A download has ended.
     public void wakeReaders() {
-        partition.changed(0);
+        partition.downloadEnded();
+    }
+
+    /// Completes when the next download has ended. A caller that stops waiting must complete it.
+    public CompletableFuture<Void> nextDownload() {
+        var ended = new CompletableFuture<Void>();
+        var watcher = new PartitionWatcher() {
+            @Override
+            public void partitionChanged(int bytes) {}
+
+            @Override
+            public void downloadEnded() {
+                ended.complete(null);
+            }
+        };
+        partition.watch(watcher);
+        var _ = ended.thenRun(() -> partition.unwatch(watcher));
+        return ended;
     }
 
     /// A read of records that the local log lacks. It is empty while the records are downloaded.

@@ -21,6 +21,11 @@ public interface PartitionWatcher {
         partitionChanged(0);
     }
 
+    /// A download from the tier has ended.
+    default void downloadEnded() {
+        partitionChanged(0);
+    }
+
     /// A fetch has lowered a follower's position. Nothing new can be read.
     default void followerMovedBack() {}
 }

@@ -5,6 +5,7 @@ import io.moldau.common.time.Time;
 import io.moldau.common.time.Timer;
 import io.moldau.common.time.TimerTask;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -36,7 +37,7 @@ final class DeadLetterBacklog {
     private static final long FIRST_PAUSE_MS = 100;
     private static final long MAX_PAUSE_MS = 5_000;
 
-    /// A download that nobody reads may soon be evicted.
+    /// After a failed or refused download, whose end wakes nobody.
     private static final long MAX_DOWNLOAD_PAUSE_MS = 1_000;
 
     /// Longer than a change of leader. Also the time between updates of the hazard, since each change is logged.
@@ -55,7 +56,7 @@ final class DeadLetterBacklog {
     private long pauseMs;
 
     private long nextHazardNanos;
-    private @Nullable TimerTask retry;
+    private @Nullable CompletableFuture<Void> retry;
     private boolean loggedException;
     private boolean closed;
 
@@ -95,7 +96,7 @@ final class DeadLetterBacklog {
         closed = true;
         waiting.clear();
         if (retry != null) {
-            retry.cancel();
+            retry.complete(null);
         }
         unblock();
     }
@@ -120,7 +121,7 @@ final class DeadLetterBacklog {
             loggedException = true;
             LOG.error("Writing to the dead-letter topic failed and will be retried group={}", owner.groupId(), failure);
         }
-        return new DeadLetters.Failed("an unexpected error occurred; see this broker's log", false);
+        return new DeadLetters.Failed("an unexpected error occurred; see this broker's log", null);
     }
 
     private void attempted(List<DeadRecords> records, Attempt outcome) {
@@ -158,8 +159,11 @@ final class DeadLetterBacklog {
         }
     }
 
+    /// Polling alone would never find tiered records while each upload replaces the manifest that it has downloaded.
     private synchronized void retryLater(DeadLetters.Failed failed) {
+        CompletableFuture<Void> due = Objects.requireNonNullElseGet(failed.download(), CompletableFuture::new);
         if (closed) {
+            due.complete(null);
             return;
         }
         long now = time.nanoseconds();
@@ -169,7 +173,15 @@ final class DeadLetterBacklog {
             nextHazardNanos = now + HAZARD_NANOS;
             hazards.raise(owner.groupId(), this, failed.reason());
         }
-        pauseMs = Math.clamp(2 * pauseMs, FIRST_PAUSE_MS, failed.downloading() ? MAX_DOWNLOAD_PAUSE_MS : MAX_PAUSE_MS);
-        retry = timer.schedule(now + TimeUnit.MILLISECONDS.toNanos(pauseMs), () -> background.execute(this::attempt));
+        pauseMs = Math.clamp(
+                2 * pauseMs, FIRST_PAUSE_MS, failed.download() != null ? MAX_DOWNLOAD_PAUSE_MS : MAX_PAUSE_MS);
+        TimerTask pause = timer.schedule(now + TimeUnit.MILLISECONDS.toNanos(pauseMs), () -> due.complete(null));
+        retry = due;
+        var _ = due.thenRun(() -> {
+            pause.cancel();
+            if (!isEmpty()) {
+                background.execute(this::attempt);
+            }
+        });
     }
 }

@@ -24,6 +24,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -109,7 +110,7 @@ public final class DeadLetterTopic implements DeadLetters {
     }
 
     private static Attempt unusable(String topic, String reason) {
-        return new Failed("topic '" + topic + "' cannot be used, as " + reason, false);
+        return new Failed("topic '" + topic + "' cannot be used, as " + reason, null);
     }
 
     private static String describe(ApiError error) {
@@ -141,15 +142,21 @@ public final class DeadLetterTopic implements DeadLetters {
                     unusable(topic, "its partition " + partition + " has no leader; bring its replicas online"));
         }
         int maxBytes = services.settings().maxMessageBytes(topic);
+        boolean copies = services.settings().copiesRecords(groupId);
+        long first = records.getFirst().first();
+        // Before the read, which starts the download.
+        CompletableFuture<Void> download =
+                copies && from.tier().isRemote(first) ? from.tier().nextDownload() : null;
         Originals originals;
         try {
-            originals = services.settings().copiesRecords(groupId)
-                    ? originals(from, records, maxBytes)
-                    : new Originals(Map.of(), Long.MAX_VALUE);
+            originals = copies ? originals(from, records, maxBytes) : new Originals(Map.of(), Long.MAX_VALUE);
         } catch (IOException | MalformedMessageException | ApiException e) {
-            return CompletableFuture.completedFuture(
-                    unreadable(from, records.getFirst().first(), e));
+            return CompletableFuture.completedFuture(unreadable(from, first, e, download));
+        } catch (RuntimeException e) {
+            stopWaiting(download);
+            throw e;
         }
+        stopWaiting(download);
         DeadLetterBatch batch = DeadLetterBatch.of(
                 new DeadLetterBatch.Origin(
                         groupId, source.topic(), from.topicId(), source.partition(), from.log()::epochForOffset),
@@ -169,14 +176,20 @@ public final class DeadLetterTopic implements DeadLetters {
                 });
     }
 
-    private static Attempt unreadable(Partition from, long offset, Exception failure) {
-        boolean remote = from.tier().isRemote(offset);
+    private static void stopWaiting(@Nullable CompletableFuture<Void> download) {
+        if (download != null) {
+            download.complete(null);
+        }
+    }
+
+    private static Attempt unreadable(
+            Partition from, long offset, Exception failure, @Nullable CompletableFuture<Void> download) {
         return new Failed(
                 "offset " + offset + " of " + from.topicPartition() + " cannot be read (" + failure.getMessage()
                         + "); check "
-                        + (remote ? "tiered storage" : "this broker's log")
+                        + (download != null ? "tiered storage" : "this broker's log")
                         + ", or set the group's errors.deadletterqueue.copy.record.enable=false",
-                remote);
+                download);
     }
 
     /// As far as one read gives them, without those that no later attempt could copy either.

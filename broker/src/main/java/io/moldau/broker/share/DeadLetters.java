@@ -3,6 +3,7 @@ package io.moldau.broker.share;
 import io.moldau.broker.replica.Partition;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /// Where groups keep what they could not process. Any thread.
 public interface DeadLetters {
@@ -14,8 +15,9 @@ public interface DeadLetters {
     record Done(long lastOffset) implements Attempt {}
 
     /// @param reason the cause and its remedy, for an operator
-    /// @param downloading whether the original records may be on their way from tiered storage
-    record Failed(String reason, boolean downloading) implements Attempt {}
+    /// @param download null unless the original records are in tiered storage. It completes when another attempt
+    ///     may find them, and the caller completes it if it stops waiting
+    record Failed(String reason, @Nullable CompletableFuture<Void> download) implements Attempt {}
 
     boolean isWanted(String groupId);
 

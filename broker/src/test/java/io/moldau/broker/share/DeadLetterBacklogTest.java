@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /// The retries of dead letters, and their hazard.
 class DeadLetterBacklogTest {
 
-    private static final Attempt FAILED = new DeadLetters.Failed("no\ntopic", false);
+    private static final Attempt FAILED = new DeadLetters.Failed("no\ntopic", null);
 
     private final MockTime time = new MockTime();
     private final HashedWheelTimer timer = new HashedWheelTimer(time.nanoseconds(), () -> {});
@@ -65,6 +65,24 @@ class DeadLetterBacklogTest {
         advanceSeconds(6);
         assertThat(archived).containsExactly(dead(0, 0), dead(1, 1));
         assertThat(hazardChanges).containsExactly(true, false);
+    }
+
+    @Test
+    void theEndOfADownloadStartsTheNextAttemptAtOnce() {
+        List<CompletableFuture<Void>> downloads = new ArrayList<>();
+        outcome = () -> {
+            downloads.add(new CompletableFuture<>());
+            return CompletableFuture.completedFuture(new DeadLetters.Failed("not yet", downloads.getLast()));
+        };
+        DeadLetterBacklog backlog = backlogOf(dead(0, 0));
+
+        downloads.getFirst().complete(null);
+        assertThat(attempts).hasSize(2);
+
+        backlog.close();
+        advanceSeconds(5);
+        assertThat(attempts).hasSize(2);
+        assertThat(downloads).allMatch(CompletableFuture::isDone);
     }
 
     @Test

@@ -32,7 +32,7 @@ public final class KeptLetters implements DeadLetters {
 
     private synchronized Attempt reject() {
         blockedAttempts++;
-        return new Failed("blocked", false);
+        return new Failed("blocked", null);
     }
 
     public synchronized int blockedAttempts() {
