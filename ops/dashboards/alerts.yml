@@ -672,7 +672,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} cannot connect to a running broker"
-          description: "A crash of that broker is noticed only after broker.session.timeout.ms. Let the controllers reach its inter-broker listener. `/ready` has the details."
+          description: "If a broker reports it, replication, transactions and share groups that need that link wait. If only a controller does, a crash of that broker is noticed only after broker.session.timeout.ms. Let all nodes reach its inter-broker listener. `/ready` has the details."
           runbook_url: "ops/docs/operations.md#moldaubrokerlistenerunreachable"
       - alert: MoldauBrokerIsolated
         expr: "moldau_hazards{kind=\"broker_isolated\"} > 0"

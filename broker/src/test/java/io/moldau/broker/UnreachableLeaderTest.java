@@ -66,6 +66,46 @@ class UnreachableLeaderTest {
         }
     }
 
+    /// No broker replicates with broker 2, so only the coordinator's markers can show that it is unreachable.
+    @Test
+    void aCoordinatorNamesTheBrokerThatItCannotReach(@TempDir Path data) throws Exception {
+        int port = FreePorts.next();
+        try (var firewall = new InboundFirewall(port);
+                var cluster = TestCluster.combined(data, 1).addBroker(2)) {
+            cluster.set(1, "request.timeout.ms", "2000")
+                    .set(2, "listeners", "PLAINTEXT://127.0.0.1:" + port)
+                    .set(2, "advertised.listeners", "PLAINTEXT://127.0.0.1:" + firewall.port())
+                    .start();
+            String address = cluster.address(1, "PLAINTEXT");
+            try (var admin = Admin.create(Map.of("bootstrap.servers", address))) {
+                admin.createTopics(List.of(
+                                new NewTopic("orders", Map.of(0, List.of(2))),
+                                new NewTopic("__transaction_state", Map.of(0, List.of(1)))))
+                        .all()
+                        .get();
+            }
+            try (var producer = new KafkaProducer<>(
+                    Map.of("bootstrap.servers", address, "transactional.id", "writer"),
+                    new StringSerializer(),
+                    new StringSerializer())) {
+                producer.initTransactions();
+                producer.beginTransaction();
+                producer.send(new ProducerRecord<>("orders", 0, "key", "value")).get();
+                firewall.drop();
+                producer.commitTransaction();
+
+                Await.until("the hazard", () -> namesTheLink(cluster));
+                assertThat(image(cluster).cluster().mode(2).flags()).containsExactly("unreachable");
+                firewall.pass();
+                Await.whileTrue(() -> namesTheLink(cluster));
+            }
+        }
+    }
+
+    private static boolean namesTheLink(TestCluster cluster) {
+        return cluster.hazards(1).all().stream().anyMatch(it -> it.subject().equals("link to broker 2"));
+    }
+
     private static void send(Map<String, Object> client) throws Exception {
         try (var producer = new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
             producer.send(new ProducerRecord<>("orders", 0, "key", "value")).get();

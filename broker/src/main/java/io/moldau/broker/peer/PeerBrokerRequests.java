@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
 /// [BrokerRequests] over the inter-broker listener ([BrokerLinks]). Thread-safe.
@@ -25,11 +26,15 @@ public final class PeerBrokerRequests implements BrokerRequests, MetadataPublish
 
     private final int localId;
     private final BrokerLinks links;
+    private final IntConsumer onFailure;
     private final Map<Short, Local<Message>> locals = new ConcurrentHashMap<>();
 
     /// @param listener name of the inter-broker listener
-    public PeerBrokerRequests(int localId, String listener, PeerClients peers, Supplier<MetadataImage> image) {
+    /// @param onFailure gets each broker that has not responded to a request
+    public PeerBrokerRequests(
+            int localId, String listener, PeerClients peers, Supplier<MetadataImage> image, IntConsumer onFailure) {
         this.localId = localId;
+        this.onFailure = onFailure;
         this.links = new BrokerLinks(broker -> broker.listener(listener), null, peers, image);
     }
 
@@ -45,11 +50,17 @@ public final class PeerBrokerRequests implements BrokerRequests, MetadataPublish
         if (brokerId == localId) {
             return ask(request, apiVersion, response);
         }
-        return links.send(brokerId, apiVersion, request, timeoutMs).thenApply(answer -> {
-            try (answer) {
-                return answer.as(response);
-            }
-        });
+        CompletableFuture<PeerResponse> sent = links.send(brokerId, apiVersion, request, timeoutMs);
+        return sent.whenComplete((_, failure) -> {
+                    if (failure != null) {
+                        onFailure.accept(brokerId);
+                    }
+                })
+                .thenApply(answer -> {
+                    try (answer) {
+                        return answer.as(response);
+                    }
+                });
     }
 
     private <R extends Message> CompletableFuture<R> ask(Message request, short apiVersion, Class<R> response) {

@@ -16,6 +16,7 @@ public final class PeerActivity {
     private final Map<Integer, AtomicLong> respondedNanos = new ConcurrentHashMap<>();
     private final Map<Integer, AtomicBoolean> fetched = new ConcurrentHashMap<>();
     private final Set<Integer> silentSinceFencing = ConcurrentHashMap.newKeySet();
+    private final Set<Integer> failedRequests = ConcurrentHashMap.newKeySet();
     private final LongSupplier nanos;
 
     /// Without a clock: every broker that was heard was heard just now.
@@ -79,6 +80,18 @@ public final class PeerActivity {
         if (last != null) {
             last.setRelease(nanos.getAsLong());
         }
+    }
+
+    /// A coordinator's request to that broker got no response.
+    public void requestFailed(int brokerId) {
+        failedRequests.add(brokerId);
+    }
+
+    /// The brokers of [#requestFailed] since the last call.
+    public Set<Integer> takeFailedRequests() {
+        Set<Integer> taken = Set.copyOf(failedRequests);
+        failedRequests.removeAll(taken);
+        return taken;
     }
 
     /// This broker fetches from these leaders from now on.

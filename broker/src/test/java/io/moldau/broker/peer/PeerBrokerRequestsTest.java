@@ -29,7 +29,9 @@ class PeerBrokerRequestsTest {
             .broker(4, false, 40, "OTHER")
             .publish();
     private final Peers peers = new Peers();
-    private final PeerBrokerRequests requests = new PeerBrokerRequests(1, "PLAINTEXT", peers, metadata.cache()::image);
+    private final List<Integer> failed = new ArrayList<>();
+    private final PeerBrokerRequests requests =
+            new PeerBrokerRequests(1, "PLAINTEXT", peers, metadata.cache()::image, failed::add);
 
     PeerBrokerRequestsTest() {
         metadata.tell(requests);
@@ -61,6 +63,7 @@ class PeerBrokerRequestsTest {
         assertThat(second).isNotDone();
         assertThat(other).isNotDone();
         assertThat(peers.released).isEqualTo(1);
+        assertThat(failed).isEmpty();
     }
 
     @Test
@@ -72,6 +75,7 @@ class PeerBrokerRequestsTest {
                     .isInstanceOfSatisfying(
                             ApiException.class, e -> assertThat(e.error()).isEqualTo(Errors.BROKER_NOT_AVAILABLE));
         }
+        assertThat(failed).containsExactly(3, 4, 9);
         assertThat(peers.made).isEmpty();
     }
 

@@ -122,9 +122,9 @@ final class BrokerWatch {
                         Hazard.BROKER_LISTENER_UNREACHABLE,
                         subject(id),
                         "Broker " + id + " sends heartbeats, but its inter-broker listener cannot be reached, or its"
-                                + " link to another broker is broken. Until that ends, it leads only partitions that"
-                                + " have no other in-sync replica. Check its firewall and advertised.listeners;"
-                                + " 'No response from the leader' in the brokers' logs names the links.");
+                                + " link to another broker is broken. Until that ends, its leaderships move where"
+                                + " that is safe. Check its firewall and advertised.listeners; the brokers' hazards"
+                                + " name the links.");
             }
         });
         for (ReachableListeners.Target target : listeners.unreachable(FAILURES_UNTIL_HAZARD)) {

@@ -59,7 +59,8 @@ public final class CoordinatorBase implements Component {
                                 config.nodeId(),
                                 node.interBrokerListener(),
                                 node.platform().brokers(),
-                                node::image));
+                                node::image,
+                                partitions.peerActivity()::requestFailed));
         this.verification = makeVerification();
     }
 

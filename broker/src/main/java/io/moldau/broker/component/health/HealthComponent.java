@@ -37,9 +37,9 @@ public record HealthComponent(NodeContext node, LogDirs logs, PartitionRegistry 
                     .raise(
                             Hazard.BROKER_LISTENER_UNREACHABLE,
                             "",
-                            "Other brokers cannot connect to this one, so its partitions get other leaders where"
-                                    + " possible. Check its firewall and advertised.listeners; 'No response from the"
-                                    + " leader' in their logs names the links.");
+                            "At least one other broker gets no response from this one, so its leaderships move where"
+                                    + " that is safe. Check its firewall and advertised.listeners; the other brokers'"
+                                    + " hazards name the links.");
         } else {
             node.hazards().clear(Hazard.BROKER_LISTENER_UNREACHABLE, "");
         }

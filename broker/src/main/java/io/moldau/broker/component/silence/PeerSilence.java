@@ -37,6 +37,11 @@ final class PeerSilence {
         return silentMs > PROBE_AFTER_MS;
     }
 
+    /// Whether silence leads to a probe.
+    boolean isProbed() {
+        return replicating;
+    }
+
     /// When the next tick is needed. Nothing can happen before a probe is due.
     long nextTickMs() {
         return silentMs < PROBE_AFTER_MS ? PROBE_AFTER_MS - silentMs : TICK_MS;

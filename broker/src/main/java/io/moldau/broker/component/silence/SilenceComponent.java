@@ -10,6 +10,7 @@ import io.moldau.broker.peer.BrokerLinks;
 import io.moldau.broker.peer.PeerVersions;
 import io.moldau.broker.replica.PeerActivity;
 import io.moldau.common.MoldauVersion;
+import io.moldau.common.hazard.Hazard;
 import io.moldau.common.time.TimerTask;
 import io.moldau.metadata.controller.SilenceReports;
 import io.moldau.metadata.image.BrokerRegistration;
@@ -23,21 +24,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Watches the brokers that this one replicates with, and reports silent ones to the controller
-/// ([SilenceReports]), as well as leaders that send requests but no responses. It ticks on the timer's thread, because
-/// a hung disk can hold the background threads, and only while there are other brokers. Its monitor guards the state
-/// and is not held while sending.
+/// ([SilenceReports]), as well as those that send no responses ([ResponseWatch]). It ticks on the timer's thread,
+/// because a hung disk can hold the background threads, and only while there are other brokers. Its monitor guards
+/// the state and is not held while sending.
 public final class SilenceComponent implements Component, MetadataPublisher, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SilenceComponent.class);
 
     private static final long DEFAULT_TIMEOUT_MS = 2_000;
     private static final long MIN_TIMEOUT_MS = 1_000;
+
+    /// By then the controller has fenced a broker that hangs.
+    private static final int TIMEOUTS_UNTIL_HAZARD = 5;
 
     private final NodeContext node;
     private final PeerActivity activity;
@@ -46,9 +51,8 @@ public final class SilenceComponent implements Component, MetadataPublisher, Aut
     private final long timeoutMs;
 
     private final Map<Integer, PeerSilence> peers = new TreeMap<>();
-    /// The peers that this broker follows, judged by their responses alone: one that accepts no connections still
-    /// fetches.
-    private final Map<Integer, PeerSilence> leaders = new TreeMap<>();
+    private final ResponseWatch responses;
+    private List<Integer> brokenLinks = List.of();
 
     private @Nullable TimerTask next;
     private long tickedNanos;
@@ -62,6 +66,7 @@ public final class SilenceComponent implements Component, MetadataPublisher, Aut
         this.node = node;
         this.activity = activity;
         this.brokerEpoch = brokerEpoch;
+        this.responses = new ResponseWatch(activity);
         this.timeoutMs = timeoutMs(
                 node.config().get(MoldauKeys.BROKER_SILENCE_TIMEOUT_MS),
                 node.config().get(ClusterKeys.BROKER_SESSION_TIMEOUT_MS));
@@ -120,9 +125,7 @@ public final class SilenceComponent implements Component, MetadataPublisher, Aut
         for (PeerSilence peer : peers.values()) {
             plannedMs = Math.min(plannedMs, peer.nextTickMs());
         }
-        for (PeerSilence leader : leaders.values()) {
-            plannedMs = Math.min(plannedMs, leader.nextTickMs());
-        }
+        plannedMs = Math.min(plannedMs, responses.nextTickMs());
         next = peers.isEmpty()
                 ? null
                 : node.timer().schedule(tickedNanos + TimeUnit.MILLISECONDS.toNanos(plannedMs), this::tick);
@@ -142,7 +145,7 @@ public final class SilenceComponent implements Component, MetadataPublisher, Aut
         peers.forEach((id, peer) -> {
             if (peer.tick(elapsedMs, plannedMs, Math.floorDiv(activity.takeAgeNanos(id), 1_000_000))) {
                 probes++;
-                sends.add(() -> probe(id, peer));
+                sends.add(() -> probe(id, peer::probed));
             }
             // Silences that began together reach the timeout at different ticks, and the controller must see them all.
             if (peer.isSuspect()) {
@@ -156,7 +159,7 @@ public final class SilenceComponent implements Component, MetadataPublisher, Aut
         if (silent.stream().allMatch(peer -> peer.getSilentMs() < timeoutMs)) {
             silent.clear();
         }
-        List<Integer> unresponsive = tickLeaders(elapsedMs, sends);
+        List<Integer> unresponsive = tickResponses(elapsedMs, sends);
         boolean any = !silent.isEmpty() || !unresponsive.isEmpty();
         if (!reporting && (reportedAny || any)) {
             reporting = true;
@@ -167,41 +170,40 @@ public final class SilenceComponent implements Component, MetadataPublisher, Aut
         return sends;
     }
 
-    /// @return the leaders that have not responded for the timeout
-    private List<Integer> tickLeaders(long elapsedMs, List<Runnable> sends) {
-        if (!node.image().features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_13)) {
-            return List.of();
-        }
-        leaders.entrySet()
-                .removeIf(it -> !needsResponses(it.getKey())
-                        || !(peers.get(it.getKey()) instanceof PeerSilence peer)
-                        || peer.brokerEpoch() != it.getValue().brokerEpoch());
-        List<Integer> unresponsive = new ArrayList<>();
-        peers.forEach((id, peer) -> {
-            if (!needsResponses(id)) {
-                return;
-            }
-            long agoMs = Math.floorDiv(activity.takeResponseAgeNanos(id), 1_000_000);
-            boolean isNew = !leaders.containsKey(id);
-            PeerSilence leader = leaders.computeIfAbsent(id, _ -> new PeerSilence(peer.brokerEpoch()));
-            if (leader.tick(elapsedMs, plannedMs, isNew ? 0 : agoMs)) {
-                probes++;
-                sends.add(() -> probe(id, leader));
-            }
-            if (leader.silentMs() >= timeoutMs) {
-                unresponsive.add(id);
-            }
+    /// @return the brokers that have not responded for the timeout
+    private List<Integer> tickResponses(long elapsedMs, List<Runnable> sends) {
+        MetadataImage image = node.image();
+        responses.tick(image.cluster(), peers.keySet(), elapsedMs, plannedMs, id -> {
+            probes++;
+            sends.add(() -> probe(id, responded -> responses.probed(id, responded)));
         });
-        return unresponsive;
+        updateHazards(responses.silentFor(TIMEOUTS_UNTIL_HAZARD * timeoutMs));
+        return image.features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_13)
+                ? responses.silentFor(timeoutMs)
+                : List.of();
     }
 
-    /// A broker in the mode `unreachable` leads nothing, and keeps that mode for as long as it is reported.
-    private boolean needsResponses(int brokerId) {
-        return activity.follows(brokerId)
-                || node.image().cluster().mode(brokerId).unreachable();
+    private void updateHazards(List<Integer> broken) {
+        for (int id : brokenLinks) {
+            if (!broken.contains(id)) {
+                node.hazards().clear(Hazard.BROKER_LISTENER_UNREACHABLE, "link to broker " + id);
+            }
+        }
+        for (int id : broken) {
+            node.hazards()
+                    .raise(
+                            Hazard.BROKER_LISTENER_UNREACHABLE,
+                            "link to broker " + id,
+                            "Broker " + node.nodeId() + " gets no response from broker " + id + " on listener "
+                                    + node.interBrokerListener() + ", although that is not fenced. Replication,"
+                                    + " transactions and share groups that need this link wait. Check the network"
+                                    + " between the two in both directions, and that broker's advertised.listeners.");
+        }
+        brokenLinks = broken;
     }
 
-    private void probe(int brokerId, PeerSilence peer) {
+    /// @param done is called under the monitor, with whether the broker has responded
+    private void probe(int brokerId, Consumer<Boolean> done) {
         var _ = links.send(brokerId, PeerVersions.REQUEST_VERSION, PeerVersions.request(), timeoutMs)
                 .whenComplete((response, failure) -> {
                     if (response != null) {
@@ -210,7 +212,7 @@ public final class SilenceComponent implements Component, MetadataPublisher, Aut
                         LOG.debug("probe failed broker={}", brokerId, failure);
                     }
                     synchronized (this) {
-                        peer.probed(response != null);
+                        done.accept(response != null);
                     }
                 });
     }

@@ -1,0 +1,87 @@
+package io.moldau.broker.component.silence;
+
+import io.moldau.broker.replica.PeerActivity;
+import io.moldau.metadata.image.BrokerRegistration;
+import io.moldau.metadata.image.ClusterImage;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.IntConsumer;
+
+/// Finds the active brokers whose responses this one needs and does not get. Their own requests do not count: a
+/// broker that accepts no connections still fetches.
+///
+/// It watches the leaders that this broker follows, any broker after a failed request of a coordinator, and those in
+/// the mode `unreachable`, which keep that mode only while they are reported.
+///
+/// Sends nothing itself. Owned by [SilenceComponent].
+final class ResponseWatch {
+
+    private final PeerActivity activity;
+    private final Map<Integer, PeerSilence> watched = new TreeMap<>();
+    /// Until they respond to a probe.
+    private final Set<Integer> failed = new HashSet<>();
+
+    ResponseWatch(PeerActivity activity) {
+        this.activity = activity;
+    }
+
+    /// @param peers the other active brokers
+    /// @param probe gets each broker that is to be probed now; the probe must be ended by [#probed]
+    void tick(ClusterImage cluster, Set<Integer> peers, long elapsedMs, long plannedMs, IntConsumer probe) {
+        for (int id : activity.takeFailedRequests()) {
+            // A broker that has responded to probes for long is no longer probed.
+            if (failed.add(id) && watched.get(id) instanceof PeerSilence peer && !peer.isProbed()) {
+                watched.remove(id);
+            }
+        }
+        failed.retainAll(peers);
+        watched.keySet().retainAll(peers);
+        for (int id : peers) {
+            boolean needed = activity.follows(id)
+                    || failed.contains(id)
+                    || cluster.mode(id).unreachable();
+            if (!needed || !(cluster.broker(id) instanceof BrokerRegistration broker)) {
+                watched.remove(id);
+                continue;
+            }
+            long agoMs = Math.floorDiv(activity.takeResponseAgeNanos(id), 1_000_000);
+            PeerSilence peer = watched.get(id);
+            if (peer == null || peer.brokerEpoch() != broker.epoch()) {
+                peer = new PeerSilence(broker.epoch());
+                watched.put(id, peer);
+                agoMs = 0;
+            } else if (agoMs >= 0) {
+                failed.remove(id);
+            }
+            if (peer.tick(elapsedMs, plannedMs, agoMs)) {
+                probe.accept(id);
+            }
+        }
+    }
+
+    void probed(int brokerId, boolean responded) {
+        if (responded) {
+            failed.remove(brokerId);
+        }
+        if (watched.get(brokerId) instanceof PeerSilence peer) {
+            peer.probed(responded);
+        }
+    }
+
+    List<Integer> silentFor(long ms) {
+        return watched.entrySet().stream()
+                .filter(it -> it.getValue().silentMs() >= ms)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    long nextTickMs() {
+        return watched.values().stream()
+                .mapToLong(PeerSilence::nextTickMs)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+}
