@@ -509,7 +509,9 @@ public final class Admission implements AutoCloseable {
     private void step(@Nullable MemberState state) throws IOException {
         if (state != null) {
             advance(state);
-            service.observe(state.hasLeader() && state.hasMetadata(), time.nanoseconds());
+            service.observe(
+                    state.hasLeader() && state.hasMetadata() && state.applied().reaches(state.committed()),
+                    time.nanoseconds());
             askFormerVoters(state);
         }
         if (surveys.begin(isWaiting(), state, time.nanoseconds())) {
@@ -596,6 +598,9 @@ public final class Admission implements AutoCloseable {
         MemberState state = memberState();
         ControllerStatus own = status(state);
         for (ControllerStatus theirs : result.statuses().values()) {
+            if (theirs.getBrokersCount() > 0 && theirs.getIncarnation().equals(own.getIncarnation())) {
+                service.inherit(now);
+            }
             learnOfRecovery(theirs, state);
             witness.observe(theirs);
         }

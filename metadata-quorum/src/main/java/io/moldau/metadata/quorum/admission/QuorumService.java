@@ -17,12 +17,16 @@ final class QuorumService {
     /// An election does not interrupt the service. A resting admission looks only once in 5 s.
     private static final long GAP_NANOS = TimeUnit.SECONDS.toNanos(15);
 
+    private boolean inherited;
+    private boolean hasCaughtUp;
     private boolean hadLeader;
     private long firstLeaderNanos;
     private long lastLeaderNanos;
 
-    void observe(boolean hasLeader, long nowNanos) {
-        if (!hasLeader) {
+    /// @param upToDate whether this controller knows a leader and has applied what is committed
+    void observe(boolean upToDate, long nowNanos) {
+        hasCaughtUp |= upToDate;
+        if (!upToDate) {
             hadLeader &= nowNanos - lastLeaderNanos <= GAP_NANOS;
             return;
         }
@@ -33,13 +37,24 @@ final class QuorumService {
         lastLeaderNanos = nowNanos;
     }
 
+    /// Another voter's status has shown that the quorum is in service, so a rolling restart does not end that. It
+    /// counts once, or voters without a leader could confirm each other for ever.
+    void inherit(long nowNanos) {
+        if (!inherited) {
+            inherited = true;
+            hadLeader = true;
+            firstLeaderNanos = nowNanos - SETTLED_NANOS;
+            lastLeaderNanos = nowNanos;
+        }
+    }
+
     boolean isInService(long nowNanos) {
         return hadLeader && nowNanos - firstLeaderNanos >= SETTLED_NANOS;
     }
 
     /// For this controller's status. Empty unless the quorum is in service.
     List<RegisterBrokerRecord> brokers(ClusterImage cluster, long nowNanos) {
-        if (!isInService(nowNanos)) {
+        if (!hasCaughtUp || !isInService(nowNanos)) {
             return List.of();
         }
         return cluster.brokers().stream()

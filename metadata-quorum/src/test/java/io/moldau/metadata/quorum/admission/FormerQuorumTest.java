@@ -123,6 +123,18 @@ class FormerQuorumTest {
         assertThat(service.brokers(cluster, nanos(76))).isEmpty();
     }
 
+    @Test
+    void votersWithoutALeaderDoNotKeepEachOtherInService() {
+        var service = new QuorumService();
+        service.inherit(nanos(0));
+        assertThat(service.isInService(nanos(0))).isTrue();
+
+        service.inherit(nanos(10));
+        service.observe(false, nanos(16));
+        service.inherit(nanos(17));
+        assertThat(service.isInService(nanos(17))).isFalse();
+    }
+
     private boolean mayFence(String here, String there, int second) {
         former.poll(nanos(second));
         return former.mayFence(recovered(here), List.of(status(there).build()), nanos(second));

@@ -101,6 +101,20 @@ class SuccessionTest {
         }
     }
 
+    @Test
+    void aRestartedVoterTakesOverThatItsQuorumIsInService() throws IOException {
+        MetadataImage image = TestImages.withBrokers(2);
+        try (Admission serving = inService(start(1, ORIGINAL, image));
+                Admission _ = start(2, ORIGINAL, image, address(1))) {
+            var restarted =
+                    new Voter(2, Uuid.ZERO, address(2).host(), address(2).port());
+            Await.until(
+                    "its brokers",
+                    () -> serving.statuses(List.of(restarted)).join().stream()
+                            .anyMatch(it -> it.getBrokersCount() == 2));
+        }
+    }
+
     private Admission inService(Admission voter) {
         Await.until("the rest", voter::isResting);
         time.advanceMillis(30_000);
