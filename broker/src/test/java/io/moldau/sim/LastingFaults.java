@@ -24,6 +24,7 @@ final class LastingFaults {
         LINK,
         LINKS_TO_BROKERS,
         LINKS_TO_CONTROLLERS,
+        SPLIT_OF_BROKERS,
         HUNG_DISK,
         FULL_DISK,
         FAILED_DISK
@@ -33,9 +34,11 @@ final class LastingFaults {
     private final Scenario scenario;
     private final Nemesis nemesis;
     private final SplittableRandom random;
+    private final DiagnosisChecker diagnosis;
     private final Set<Integer> faulty = new HashSet<>();
     private final Set<Integer> unfitControllers = new HashSet<>();
     private final Set<Integer> withoutLinks = new HashSet<>();
+    private boolean split;
     private long lastFaultNanos;
 
     LastingFaults(SimulatedCluster cluster, Nemesis nemesis) {
@@ -43,6 +46,7 @@ final class LastingFaults {
         this.scenario = cluster.scenario();
         this.nemesis = nemesis;
         this.random = cluster.scheduler().split();
+        this.diagnosis = new DiagnosisChecker(cluster);
     }
 
     void start() {
@@ -64,9 +68,13 @@ final class LastingFaults {
         return unfitControllers.contains(node);
     }
 
-    /// Whether this broker and another have both lost their links to all brokers.
-    boolean isOneOfTwoWithoutLinks(int broker) {
-        return withoutLinks.size() > 1 && withoutLinks.contains(broker);
+    /// Whether the brokers are split, or this one and another have both lost their links to all brokers.
+    boolean hasLinkFaultsWithoutCommonEnd(int broker) {
+        return split || (withoutLinks.size() > 1 && withoutLinks.contains(broker));
+    }
+
+    DiagnosisChecker diagnosis() {
+        return diagnosis;
     }
 
     long lastFaultNanos() {
@@ -75,6 +83,9 @@ final class LastingFaults {
 
     private void after(int ms) {
         cluster.scheduler().after(TimeUnit.MILLISECONDS.toNanos(ms), null, "lasting fault", () -> {
+            if (lastFaultNanos == 0) {
+                diagnosis.expectNoProblem();
+            }
             Fault fault;
             SimulatedNode node;
             do {
@@ -113,6 +124,7 @@ final class LastingFaults {
                     case PAUSE, ISOLATION, LINKS_TO_BROKERS -> keepsQuorum;
                     case LINK -> true;
                     case LINKS_TO_CONTROLLERS -> !scenario.isController(node.id());
+                    case SPLIT_OF_BROKERS -> isBroker && !scenario.combined() && scenario.brokers() > 3;
                     case HUNG_DISK -> isBroker && keepsQuorum;
                     case FULL_DISK -> isBroker;
                     case FAILED_DISK -> isBroker && keepsQuorum && scenario.survivesAnyKill();
@@ -120,10 +132,11 @@ final class LastingFaults {
     }
 
     private void cause(Fault fault, SimulatedNode node) {
-        if (fault != Fault.LINK) {
+        boolean ofNode = fault != Fault.LINK && fault != Fault.SPLIT_OF_BROKERS;
+        if (ofNode) {
             faulty.add(node.id());
         }
-        if (fault != Fault.LINK && fault != Fault.FULL_DISK && fault != Fault.FAILED_DISK) {
+        if (ofNode && fault != Fault.FULL_DISK && fault != Fault.FAILED_DISK) {
             unfitControllers.add(node.id());
         }
         long endNanos = TimeUnit.SECONDS.toNanos(SECONDS);
@@ -152,6 +165,14 @@ final class LastingFaults {
                 }
             }
             case LINKS_TO_CONTROLLERS -> disconnect(node, scenario::isController);
+            // As between two zones that both reach the controllers in a third.
+            case SPLIT_OF_BROKERS -> {
+                split = true;
+                int partner = cluster.randomBroker(random);
+                IntPredicate otherZone = id -> scenario.isBroker(id) && id != node.id() && id != partner;
+                disconnect(node, otherZone);
+                disconnect(cluster.node(partner), otherZone);
+            }
             case HUNG_DISK -> {
                 node.hangDiskUntil(endNanos);
                 // It blocks the network threads, which Raft shares.

@@ -100,6 +100,8 @@ public final class Planted {
 
     public static void doNotRedirect(Object redirects) {}
 
+    public static void doNotRaise(Object hazards, Object kind, Object subject, Object text) {}
+
     public static boolean joinAtOnce(Object appends, long endOffset) {
         return false;
     }

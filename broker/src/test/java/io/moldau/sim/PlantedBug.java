@@ -375,7 +375,17 @@ enum PlantedBug {
                     "check",
                     "io/moldau/broker/request/ClientRedirects",
                     "closeAll",
-                    "doNotRedirect"));
+                    "doNotRedirect")),
+
+    /// A broker does not report that it cannot reach another one.
+    BROKEN_LINK_NOT_REPORTED(
+            DiagnosisChecker.class,
+            new Swap(
+                    "io/moldau/broker/component/silence/SilenceComponent",
+                    "updateHazards",
+                    "io/moldau/common/hazard/Hazards",
+                    "raise",
+                    "doNotRaise"));
 
     /// One kind of call.
     ///

@@ -52,7 +52,8 @@ class PlantedBugsTest {
             Map.entry(PlantedBug.EMPTY_LAST_LEADER_ELECTED, Operator.FIRST_SEED + 9),
             Map.entry(PlantedBug.UNKNOWN_LOGS_DELETED, Operator.FIRST_SEED + 4),
             Map.entry(PlantedBug.RETENTION_BEFORE_SETTINGS, Operator.FIRST_SEED + 35),
-            Map.entry(PlantedBug.ISOLATED_LEADER_KEEPS_CLIENTS, LastingFaults.FIRST_SEED + 7));
+            Map.entry(PlantedBug.ISOLATED_LEADER_KEEPS_CLIENTS, LastingFaults.FIRST_SEED + 7),
+            Map.entry(PlantedBug.BROKEN_LINK_NOT_REPORTED, LastingFaults.FIRST_SEED + 1_895));
 
     /// Seeds that have passed without a bug; several bugs share one.
     private static final Set<Long> PASSED = ConcurrentHashMap.newKeySet();
@@ -118,6 +119,10 @@ class PlantedBugsTest {
             case MARKER_LOST_BY_COMPACTION -> troubled && scenario.compacts() && scenario.transactors() > 0;
             case DUE_RECORD_PASSED_IN_RESCAN -> troubled && WorkQueues.isOrdered(seed) && WorkQueues.delaysFew(seed);
             case SHARE_STATE_NOT_WRITTEN -> troubled && scenario.shareConsumers() > 0;
+            case BROKEN_LINK_NOT_REPORTED ->
+                !scenario.combined()
+                        && scenario.brokers() > 3
+                        && scenario.transactors() + scenario.shareConsumers() > 0;
             default -> troubled;
         };
     }

@@ -1,18 +1,19 @@
 package io.moldau.sim;
 
 import io.moldau.common.TopicIdPartition;
+import io.moldau.common.TopicPartition;
 import io.moldau.metadata.image.ClusterImage;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Clients are served while [LastingFaults] last, without an operator. That is required of a partition if
-/// `min.insync.replicas` of its replicas have no fault and reach each other and the active controller.
+/// `min.insync.replicas` of its replicas have no fault and reach each other and the active controller. Any other
+/// outage must satisfy the [DiagnosisChecker].
 final class ServiceChecker {
 
     /// A controller's handover, the delay before a broken link counts, and the timeouts of requests can add up.
@@ -22,15 +23,16 @@ final class ServiceChecker {
 
     private static final class Service {
         private final String name;
+        private final @Nullable TopicPartition partition;
         private final LongSupplier progress;
-        private final BooleanSupplier possible;
         private long last;
+        private long servedNanos;
         private long waitingSince;
 
-        Service(String name, LongSupplier progress, BooleanSupplier possible) {
+        Service(String name, @Nullable TopicPartition partition, LongSupplier progress) {
             this.name = name;
+            this.partition = partition;
             this.progress = progress;
-            this.possible = possible;
         }
     }
 
@@ -46,15 +48,12 @@ final class ServiceChecker {
 
     /// @param progress grows while the client is served
     void watch(String name, TopicIdPartition partition, LongSupplier progress) {
-        services.add(new Service(
-                name + " in " + partition.topicPartition(),
-                progress,
-                () -> canServe(cluster.checks().metadata().image().topics().partition(partition.topicPartition()))));
+        services.add(new Service(name + " in " + partition.topicPartition(), partition.topicPartition(), progress));
     }
 
     /// For clients that also need coordinators.
     void watch(String name, LongSupplier progress) {
-        services.add(new Service(name, progress, this::canServeAll));
+        services.add(new Service(name, null, progress));
     }
 
     /// Leaders must reach each other, and only one broker is relieved of its leaderships for a broken link.
@@ -80,15 +79,30 @@ final class ServiceChecker {
         }
         for (Service service : services) {
             long progress = service.progress.getAsLong();
-            if (progress != service.last || !service.possible.getAsBoolean()) {
+            if (progress != service.last) {
                 service.last = progress;
+                service.servedNanos = now;
                 service.waitingSince = now;
-            } else if (now - Math.max(service.waitingSince, faults.lastFaultNanos())
-                    > TimeUnit.SECONDS.toNanos(LIMIT_SECONDS)) {
+            } else if (!canServe(service)) {
+                service.waitingSince = now;
+            }
+            if (isOverdue(service.waitingSince, now)) {
                 cluster.fail(service.name + " has not been served for " + LIMIT_SECONDS + " s", null);
+            } else if (isOverdue(service.servedNanos, now)) {
+                faults.diagnosis().expectProblem(service.name, service.partition);
             }
         }
         cluster.scheduler().after(INTERVAL_NANOS, null, "service check", this::look);
+    }
+
+    private boolean isOverdue(long sinceNanos, long now) {
+        return now - Math.max(sinceNanos, faults.lastFaultNanos()) > TimeUnit.SECONDS.toNanos(LIMIT_SECONDS);
+    }
+
+    private boolean canServe(Service service) {
+        return service.partition == null
+                ? canServeAll()
+                : canServe(cluster.checks().metadata().image().topics().partition(service.partition));
     }
 
     private boolean canServe(@Nullable PartitionRegistration partition) {
@@ -110,7 +124,7 @@ final class ServiceChecker {
         ClusterImage brokers = cluster.checks().metadata().image().cluster();
         int leader = partition.leader();
         return partition.isr().size() == 1
-                && (brokers.mode(leader).unreachable() || faults.isOneOfTwoWithoutLinks(leader));
+                && (brokers.mode(leader).unreachable() || faults.hasLinkFaultsWithoutCommonEnd(leader));
     }
 
     /// An unfit controller must be replaced, so the link to it is no excuse.
