@@ -25,7 +25,7 @@ class PlantedBugsTest {
 
     /// Seeds that found a bug lately are tried first, then the others of their family.
     private static final Map<PlantedBug, Long> QUICK = Map.ofEntries(
-            Map.entry(PlantedBug.BACKUP_COMPLETE_NOT_HELD, Backups.FIRST_SEED + 6),
+            Map.entry(PlantedBug.BACKUP_COMPLETE_NOT_HELD, Backups.FIRST_SEED + 14),
             Map.entry(PlantedBug.BACKUP_DATA_BEFORE_OFFSETS, Backups.FIRST_SEED + 66),
             Map.entry(PlantedBug.NO_FSYNC, 40L),
             Map.entry(PlantedBug.MOVE_BEFORE_FSYNC, Rebalancing.FIRST_SEED),

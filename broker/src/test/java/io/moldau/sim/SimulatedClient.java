@@ -134,6 +134,10 @@ abstract class SimulatedClient extends Machine {
                     asking = false;
                     if (answer == null) {
                         disconnected.add(node);
+                        // As real clients do. Where faults end, the client's next error leads to a refresh anyway.
+                        if (cluster.scenario().family() == Scenario.Family.LASTING_FAULTS) {
+                            later(100, "metadata", this::refreshMetadata);
+                        }
                     }
                     // A client keeps what is newer, by the leader epochs.
                     if (answer != null && answer.offset() > image.offset()) {

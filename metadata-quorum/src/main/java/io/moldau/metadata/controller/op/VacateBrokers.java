@@ -20,11 +20,6 @@ import java.util.function.IntPredicate;
 /// @param mayTakeOver whether that replica may lead in place of an unreachable leader
 public record VacateBrokers(ControllerSettings settings, BiPredicate<PartitionRegistration, Integer> mayTakeOver) {
 
-    /// Without knowledge of broken links.
-    public VacateBrokers(ControllerSettings settings) {
-        this(settings, (_, _) -> true);
-    }
-
     public static boolean isNeeded(MetadataImage image) {
         ClusterImage cluster = image.cluster();
         return cluster.modeMap().entrySet().stream()

@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
             "",
             "It continues the newest metadata among the surviving controllers' logs and the brokers' copies"
                     + " (moldau-metadata-copy in their first log directory), and prints what may be lost. Without"
-                    + " --confirm nothing is changed. The old voters are fenced, the old log is kept, and each"
+                    + " --confirm nothing is changed. The old voters are fenced unless they still serve the same brokers, the old log is kept, and each"
                     + " partition waits for all its replicas and is led by the longest log.",
             "",
             "Retention, compaction and the balancer stay paused until --finish, which is sent to the running cluster."
