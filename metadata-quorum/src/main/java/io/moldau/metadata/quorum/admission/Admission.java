@@ -287,9 +287,7 @@ public final class Admission implements AutoCloseable {
         if (openRequests.tryAcquire()) {
             thread.later(0, () -> {
                 openRequests.release();
-                if (!service.isInService(time.nanoseconds())) {
-                    succession.learn(incarnations, memberState());
-                }
+                reportOfRecovery(incarnations);
             });
         }
     }
@@ -523,11 +521,23 @@ public final class Admission implements AutoCloseable {
         searchClones(state);
     }
 
-    /// A quorum in service believes only a recovered controller, which has compared their brokers.
     private void learnOfRecovery(ControllerStatus theirs, @Nullable MemberState state) throws IOException {
-        boolean fromFencedVoter = theirs.getSupersededIncarnationsList().contains(theirs.getIncarnation());
-        if (!fromFencedVoter || !service.isInService(time.nanoseconds())) {
-            succession.learn(MetadataRecords.uuids(theirs.getSupersededIncarnationsList()), state);
+        List<Uuid> replaced = MetadataRecords.uuids(theirs.getSupersededIncarnationsList());
+        if (theirs.getSupersededIncarnationsList().contains(theirs.getIncarnation())) {
+            reportOfRecovery(replaced);
+        } else {
+            succession.learn(replaced, state);
+        }
+    }
+
+    private void reportOfRecovery(List<Uuid> replaced) throws IOException {
+        if (!isSuperseded()
+                && !service.isInService(time.nanoseconds())
+                && memberState() instanceof MemberState state
+                && replaced.contains(state.incarnation())) {
+            succession.report(replaced);
+            surveys.request();
+            endRest();
         }
     }
 
@@ -604,6 +614,7 @@ public final class Admission implements AutoCloseable {
             learnOfRecovery(theirs, state);
             witness.observe(theirs);
         }
+        succession.surveyed(service.isInService(now), state);
         peers.learn(result, own);
         standing.surveyed(recentLogs.complete(result, now));
         int voters = settings.isFixed() ? settings.fixedVoters().size() : state == null ? 0 : state.voters();

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// After a disaster it must: two returning voters are a majority again. After a drill on copies it must not, since
 /// they are production's. So a quorum that is [in service][QuorumService] is fenced only if it has lost a broker to
-/// this one. If it was seen to use all log directories that have joined this one, this one is a copy.
+/// this one.
 ///
 /// Sends nothing itself. Owned by the admission's thread.
 final class FormerQuorum {
@@ -29,8 +29,10 @@ final class FormerQuorum {
     /// Later the addresses are likely to be somebody else's.
     private static final long NOTIFY_MS = TimeUnit.DAYS.toMillis(30);
 
-    /// Long enough for the surviving brokers of a disaster to join.
-    private static final long CERTAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
+    /// Long enough for surviving brokers to join, and for the former quorum to fence them with a session of a minute.
+    private static final long CERTAIN_NANOS = TimeUnit.MINUTES.toNanos(3);
+
+    private static final long SILENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private static final String SUBJECT = "former quorum";
 
@@ -39,6 +41,9 @@ final class FormerQuorum {
     private boolean sparing;
     private long firstSparedNanos;
     private long lastSparedNanos;
+
+    /// A log directory seemed to be in use in both. Its broker is a copy, or has moved and still has its session there.
+    private boolean sawInBoth;
 
     /// Once set, not even a restart of the whole original makes it look like a lost quorum that returns.
     private boolean isCopy;
@@ -49,7 +54,7 @@ final class FormerQuorum {
     }
 
     void poll(long nowNanos) {
-        if (sparing && nowNanos - lastSparedNanos >= CERTAIN_NANOS) {
+        if (sparing && nowNanos - lastSparedNanos >= SILENCE_NANOS) {
             sparing = false;
             hazards.clear(Hazard.FOREIGN_CONTROLLER, SUBJECT);
         }
@@ -101,11 +106,12 @@ final class FormerQuorum {
                 .max(Comparator.comparingLong(ControllerStatus::getCommittedIndex))
                 .orElse(null);
         List<RegisterBrokerRecord> shared = serving == null ? List.of() : inBoth(serving, recovered.cluster());
-        boolean hasLostABroker = shared.stream().anyMatch(RegisterBrokerRecord::getFenced);
-        if (!isCopy && (serving == null ? !sparing : hasLostABroker)) {
+        long lost = shared.stream().filter(RegisterBrokerRecord::getFenced).count();
+        boolean isReplaced = lost > 0 && (!sawInBoth || lost == shared.size());
+        if (!isCopy && (serving == null ? !sparing : isReplaced)) {
             return true;
         }
-        isCopy |= !shared.isEmpty();
+        sawInBoth |= !shared.isEmpty();
         spare(serving == null ? former.getFirst() : serving, nowNanos);
         return false;
     }

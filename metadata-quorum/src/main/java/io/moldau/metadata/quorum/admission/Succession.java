@@ -27,6 +27,7 @@ final class Succession {
     private final Path directory;
     private volatile boolean superseded;
     private long probedNanos;
+    private List<Uuid> reported = List.of();
 
     Succession(Path directory, AdmissionFiles files, Hazards hazards) throws IOException {
         this.directory = directory;
@@ -58,6 +59,19 @@ final class Succession {
             fence();
             files.markSuperseded();
         }
+    }
+
+    /// A broker or a fenced voter names these. It may belong to a drill, so the other voters are asked first.
+    void report(List<Uuid> replaced) {
+        reported = replaced;
+    }
+
+    /// The other voters have been asked. A quorum in service believes only a recovered controller.
+    void surveyed(boolean inService, @Nullable MemberState state) throws IOException {
+        if (!inService) {
+            learn(reported, state);
+        }
+        reported = List.of();
     }
 
     /// A recovered controller has asked this one, whose quorum is in service, for its status.

@@ -54,9 +54,16 @@ class FormerQuorumTest {
     }
 
     @Test
-    void aDirectoryThatWasInUseInBothProvesACopy() {
+    void aBrokerThatHasMovedDelaysTheFenceOnlyUntilItsSessionEnds() {
         assertThat(mayFence("2", "0 1 2", 0)).isFalse();
-        assertThat(mayFence("2", "0 1 2f", 1)).isFalse();
+        assertThat(mayFence("2", "0 1 2", 50)).isFalse();
+        assertThat(mayFence("2", "0 1 2f", 90)).isTrue();
+    }
+
+    @Test
+    void theOriginalMayRestartOneOfTheCopiedBrokers() {
+        assertThat(mayFence("1 2", "0 1 2", 0)).isFalse();
+        assertThat(mayFence("1 2", "0 1 2f", 1)).isFalse();
     }
 
     @Test
@@ -66,12 +73,12 @@ class FormerQuorumTest {
     }
 
     @Test
-    void afterAMinuteACopyNeverFences() {
-        assertThat(mayFence("", "0 1", 0)).isFalse();
-        assertThat(mayFence("", "0 1", 50)).isFalse();
-        assertThat(mayFence("", "0 1", 60)).isFalse();
+    void afterThreeMinutesACopyNeverFences() {
+        for (int second = 0; second <= 180; second += 10) {
+            assertThat(mayFence("0", "0 1", second)).isFalse();
+        }
 
-        assertThat(mayFence("0", "0f 1", 70)).isFalse();
+        assertThat(mayFence("0", "0f 1", 190)).isFalse();
         assertThat(mayFence("0", "", 3600)).isFalse();
     }
 

@@ -115,6 +115,28 @@ class SuccessionTest {
         }
     }
 
+    @Test
+    void aBrokerDoesNotFenceAVoterThatRestartsInAQuorumInService() throws IOException {
+        MetadataImage image = TestImages.withBrokers(2);
+        try (Admission serving = inService(start(1, ORIGINAL, image))) {
+            network.detach(1);
+            try (Admission restarted = start(2, ORIGINAL, image, address(1))) {
+                Await.until("its rest", restarted::isResting);
+                network.attach(1, (_, request) -> serving.onStatus(request));
+
+                restarted.superseded(List.of(ORIGINAL));
+
+                var voter =
+                        new Voter(2, Uuid.ZERO, address(2).host(), address(2).port());
+                Await.until(
+                        "its brokers",
+                        () -> serving.statuses(List.of(voter)).join().stream()
+                                .anyMatch(it -> it.getBrokersCount() == 2));
+                assertThat(restarted.isSuperseded()).isFalse();
+            }
+        }
+    }
+
     private Admission inService(Admission voter) {
         Await.until("the rest", voter::isResting);
         time.advanceMillis(30_000);
