@@ -268,7 +268,7 @@ public final class Admission implements AutoCloseable {
             learnOfRecovery(theirs, memberState());
             ControllerStatus own = status(memberState());
             if (!isSuperseded() && service.isInService(time.nanoseconds()) && FormerQuorum.isProbe(theirs, own)) {
-                succession.probed(theirs.getController().getControllerId(), time.nanoseconds());
+                succession.contacted(time.nanoseconds());
             }
             witness.observe(theirs);
             if (peers.learn(theirs, own)) {
@@ -531,10 +531,13 @@ public final class Admission implements AutoCloseable {
     }
 
     private void reportOfRecovery(List<Uuid> replaced) throws IOException {
-        if (!isSuperseded()
-                && !service.isInService(time.nanoseconds())
-                && memberState() instanceof MemberState state
-                && replaced.contains(state.incarnation())) {
+        MemberState state = memberState();
+        if (isSuperseded() || state == null || !replaced.contains(state.incarnation())) {
+            return;
+        }
+        if (service.isInService(time.nanoseconds())) {
+            succession.contacted(time.nanoseconds());
+        } else {
             succession.report(replaced);
             surveys.request();
             endRest();

@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Changed under the monitor of its [Admission]; [#isSuperseded] is for any thread.
 final class Succession {
-    private static final String SUBJECT = "recovered controller";
+    private static final String SUBJECT = "recovered cluster";
     private static final long SILENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final AdmissionFiles files;
     private final Hazards hazards;
     private final Path directory;
     private volatile boolean superseded;
-    private long probedNanos;
+    private long contactedNanos;
     private List<Uuid> reported = List.of();
 
     Succession(Path directory, AdmissionFiles files, Hazards hazards) throws IOException {
@@ -74,19 +74,19 @@ final class Succession {
         reported = List.of();
     }
 
-    /// A recovered controller has asked this one, whose quorum is in service, for its status.
-    void probed(int controllerId, long nowNanos) {
-        probedNanos = nowNanos;
+    /// A node of a recovered cluster has contacted this controller, whose quorum is in service.
+    void contacted(long nowNanos) {
+        contactedNanos = nowNanos;
         hazards.raise(
                 Hazard.FOREIGN_CONTROLLER,
                 SUBJECT,
-                "A controller with id " + controllerId + " runs on metadata that 'moldau quorum recover' took from"
-                        + " this quorum, so two clusters have the same id. If that is a drill, stop it. Otherwise"
-                        + " stop one of the clusters; that controller's hazard has the steps.");
+                "Other nodes run on metadata that 'moldau quorum recover' took from this quorum, so two clusters"
+                        + " have the same id and may both accept writes. If that is a drill, stop it. Otherwise stop"
+                        + " one of the clusters: see 'Old voters that return' in the manual.");
     }
 
     void poll(long nowNanos) {
-        if (superseded || nowNanos - probedNanos >= SILENCE_NANOS) {
+        if (superseded || nowNanos - contactedNanos >= SILENCE_NANOS) {
             hazards.clear(Hazard.FOREIGN_CONTROLLER, SUBJECT);
         }
     }

@@ -98,6 +98,8 @@ class SuccessionTest {
                     .satisfies(
                             it -> assertThat(it.getSupersededIncarnationsList()).isEmpty());
             assertThat(serving.isSuperseded()).isFalse();
+            assertThat(Objects.requireNonNull(hazards.get(1)).count(Hazard.FOREIGN_CONTROLLER))
+                    .isOne();
         }
     }
 
