@@ -206,7 +206,7 @@ class QuorumRecoveryTest {
         try (TestNode working = controller(1, original);
                 TestNode broker = broker(brokerData, bootstrap, Objects.requireNonNull(controllers.get(1)))) {
             // A younger quorum looks like one that returns after a disaster.
-            Thread.sleep(Duration.ofSeconds(36));
+            Await.pass(Duration.ofSeconds(36));
             TestNode recovered = controller(1, drill, "listeners", "CONTROLLER://" + own, bootstrap, own);
             try (recovered) {
                 // It has joined the recovered quorum before it learns the original's address.
