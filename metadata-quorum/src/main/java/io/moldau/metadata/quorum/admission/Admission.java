@@ -275,8 +275,8 @@ public final class Admission implements AutoCloseable {
                 surveys.request();
             }
             endRest();
-            boolean fence = formerQuorum.mayFence(image.get(), List.of(theirs), time.nanoseconds());
-            response.complete(ByteBuffer.wrap((fence ? fencing(own) : own).toByteArray()));
+            List<Uuid> replaced = formerQuorum.replaced(image.get(), List.of(theirs), time.nanoseconds());
+            response.complete(ByteBuffer.wrap(fencing(own, replaced).toByteArray()));
             clones.meet(own, theirs, time.nanoseconds());
         });
         return response;
@@ -550,22 +550,24 @@ public final class Admission implements AutoCloseable {
 
     private void askFormerVoters(MemberState state) {
         List<PeerAddress> former =
-                formerQuorum.due(recovery(), state, settings.address(), time.nanoseconds(), time.milliseconds());
+                formerQuorum.due(recovery(), state, settings, time.nanoseconds(), time.milliseconds());
         if (former.isEmpty()) {
             return;
         }
         ControllerStatus own = status(state);
         var _ = peers.ask(former, FormerQuorum.probe(own))
                 .thenAccept(result -> thread.later(0, () -> {
-                    if (formerQuorum.mayFence(image.get(), result.statuses().values(), time.nanoseconds())) {
-                        var _ = peers.ask(result.statuses().keySet(), fencing(own));
+                    List<Uuid> replaced =
+                            formerQuorum.replaced(image.get(), result.statuses().values(), time.nanoseconds());
+                    if (!replaced.isEmpty()) {
+                        var _ = peers.ask(result.statuses().keySet(), fencing(own, replaced));
                     }
                 }));
     }
 
-    private ControllerStatus fencing(ControllerStatus own) {
+    private static ControllerStatus fencing(ControllerStatus own, List<Uuid> replaced) {
         return own.toBuilder()
-                .addAllSupersededIncarnations(MetadataRecords.ids(recovery().predecessors()))
+                .addAllSupersededIncarnations(MetadataRecords.ids(replaced))
                 .build();
     }
 

@@ -1,5 +1,6 @@
 package io.moldau.metadata.quorum.admission;
 
+import io.moldau.common.Uuid;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.common.hazard.Hazards;
 import io.moldau.metadata.image.BrokerRegistration;
@@ -10,11 +11,14 @@ import io.moldau.metadata.message.ControllerStatus;
 import io.moldau.metadata.quorum.admission.Admission.MemberState;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.RegisterBrokerRecord;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /// Decides whether a recovered controller fences the voters of the quorum that it was recovered from.
 ///
@@ -34,19 +38,31 @@ final class FormerQuorum {
 
     private static final long SILENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    private static final String SUBJECT = "former quorum";
+    /// What is known of one former quorum that was not fenced.
+    private static final class Spared {
+        private final long firstNanos;
+        private long lastNanos;
+
+        /// A log directory seemed to be in use in both. Its broker is a copy, or has moved and still has its session.
+        private boolean sawInBoth;
+
+        Spared(long nowNanos) {
+            firstNanos = nowNanos;
+            lastNanos = nowNanos;
+        }
+
+        /// From then on, not even a restart of the whole original makes it look like a lost quorum that returns.
+        boolean isOriginal() {
+            return lastNanos - firstNanos >= CERTAIN_NANOS;
+        }
+    }
 
     private final Hazards hazards;
+
+    /// By incarnation: after repeated recoveries there are several, and no more than a recovery lists.
+    private final Map<Uuid, Spared> spared = new HashMap<>();
+
     private long askedNanos;
-    private boolean sparing;
-    private long firstSparedNanos;
-    private long lastSparedNanos;
-
-    /// A log directory seemed to be in use in both. Its broker is a copy, or has moved and still has its session there.
-    private boolean sawInBoth;
-
-    /// Once set, not even a restart of the whole original makes it look like a lost quorum that returns.
-    private boolean isCopy;
 
     FormerQuorum(Hazards hazards, long nowNanos) {
         this.hazards = hazards;
@@ -54,25 +70,32 @@ final class FormerQuorum {
     }
 
     void poll(long nowNanos) {
-        if (sparing && nowNanos - lastSparedNanos >= SILENCE_NANOS) {
-            sparing = false;
-            hazards.clear(Hazard.FOREIGN_CONTROLLER, SUBJECT);
-        }
+        spared.entrySet().removeIf(it -> {
+            boolean silent = nowNanos - it.getValue().lastNanos >= SILENCE_NANOS;
+            if (silent) {
+                hazards.clear(Hazard.FOREIGN_CONTROLLER, subject(it.getKey()));
+            }
+            return silent && !it.getValue().isOriginal();
+        });
     }
 
-    /// The former voters to ask for their status now. They may not know this controller's address.
+    /// Where to ask for former voters now: at their old addresses, and at those in the settings.
     List<PeerAddress> due(
-            MetadataRecovery recovery, MemberState state, @Nullable PeerAddress own, long nowNanos, long nowMs) {
+            MetadataRecovery recovery, MemberState state, AdmissionSettings settings, long nowNanos, long nowMs) {
         long interval = recovery.unfinished() ? UNFINISHED_INTERVAL_NANOS : FINISHED_INTERVAL_NANOS;
         if (!state.leading()
+                || recovery.formerControllers().isEmpty()
                 || nowNanos - askedNanos < interval
                 || (!recovery.unfinished() && nowMs - recovery.timestampMs() > NOTIFY_MS)) {
             return List.of();
         }
         askedNanos = nowNanos;
-        return recovery.formerControllers().stream()
-                .map(endpoint -> new PeerAddress(endpoint.getHost(), endpoint.getPort()))
-                .filter(address -> !address.equals(own) && !state.others().contains(address))
+        return Stream.concat(
+                        recovery.formerControllers().stream().map(it -> new PeerAddress(it.getHost(), it.getPort())),
+                        settings.listed().stream())
+                .filter(address ->
+                        !address.equals(settings.address()) && !state.others().contains(address))
+                .distinct()
                 .toList();
     }
 
@@ -82,6 +105,7 @@ final class FormerQuorum {
                 .setController(own.getController().toBuilder().clearHost())
                 .clearOthers()
                 .clearVoters()
+                .clearVotersSettled()
                 .build();
     }
 
@@ -92,28 +116,39 @@ final class FormerQuorum {
                 && !AdmissionRules.mayShareHistory(theirs, MetadataRecords.uuid(own.getIncarnation()));
     }
 
-    /// Whether to fence the former voters among these controllers; false if there are none.
-    boolean mayFence(MetadataImage recovered, Collection<ControllerStatus> statuses, long nowNanos) {
-        List<ControllerStatus> former = statuses.stream()
-                .filter(it -> recovered.history().recovery().supersedes(MetadataRecords.uuid(it.getIncarnation())))
-                .filter(it -> !it.getSupersededIncarnationsList().contains(it.getIncarnation()))
-                .toList();
-        if (former.isEmpty()) {
-            return false;
+    /// The incarnations to fence among those of these controllers.
+    List<Uuid> replaced(MetadataImage recovered, Collection<ControllerStatus> statuses, long nowNanos) {
+        List<Uuid> replaced = new ArrayList<>();
+        for (Uuid incarnation : recovered.history().recovery().predecessors()) {
+            List<ControllerStatus> voters = statuses.stream()
+                    .filter(it -> MetadataRecords.uuid(it.getIncarnation()).equals(incarnation))
+                    .filter(it -> !it.getSupersededIncarnationsList().contains(it.getIncarnation()))
+                    .toList();
+            if (!voters.isEmpty() && mayFence(incarnation, voters, recovered.cluster(), nowNanos)) {
+                replaced.add(incarnation);
+            }
         }
-        ControllerStatus serving = former.stream()
+        return replaced;
+    }
+
+    private boolean mayFence(Uuid incarnation, List<ControllerStatus> voters, ClusterImage here, long nowNanos) {
+        ControllerStatus serving = voters.stream()
                 .filter(it -> it.getBrokersCount() > 0)
                 .max(Comparator.comparingLong(ControllerStatus::getCommittedIndex))
                 .orElse(null);
-        List<RegisterBrokerRecord> shared = serving == null ? List.of() : inBoth(serving, recovered.cluster());
+        List<RegisterBrokerRecord> shared = serving == null ? List.of() : inBoth(serving, here);
         long lost = shared.stream().filter(RegisterBrokerRecord::getFenced).count();
-        boolean isReplaced = lost > 0 && (!sawInBoth || lost == shared.size());
-        if (!isCopy && (serving == null ? !sparing : isReplaced)) {
-            return true;
+        Spared known = spared.get(incarnation);
+        boolean fence = known == null
+                ? serving == null || lost > 0
+                : !known.isOriginal() && lost > 0 && (!known.sawInBoth || lost == shared.size());
+        if (!fence) {
+            Spared now = spared.computeIfAbsent(incarnation, _ -> new Spared(nowNanos));
+            now.lastNanos = nowNanos;
+            now.sawInBoth |= !shared.isEmpty();
+            raise(incarnation, serving == null ? voters.getFirst() : serving);
         }
-        sawInBoth |= !shared.isEmpty();
-        spare(serving == null ? former.getFirst() : serving, nowNanos);
-        return false;
+        return fence;
     }
 
     /// The former quorum's brokers whose log directory has joined this one: a recovery drops all registrations.
@@ -125,16 +160,14 @@ final class FormerQuorum {
                 .toList();
     }
 
-    private void spare(ControllerStatus voter, long nowNanos) {
-        if (!sparing) {
-            sparing = true;
-            firstSparedNanos = nowNanos;
-        }
-        lastSparedNanos = nowNanos;
-        isCopy |= nowNanos - firstSparedNanos >= CERTAIN_NANOS;
+    private static String subject(Uuid incarnation) {
+        return "former quorum " + incarnation;
+    }
+
+    private void raise(Uuid incarnation, ControllerStatus voter) {
         hazards.raise(
                 Hazard.FOREIGN_CONTROLLER,
-                SUBJECT,
+                subject(incarnation),
                 "The quorum that this one was recovered from is still in use (controller "
                         + voter.getController().getControllerId() + " at " + PeerAddress.of(voter.getController())
                         + "), so it is not fenced, and two clusters have the same id. If this is a drill, stop its"

@@ -14,7 +14,7 @@ final class QuorumService {
     /// By then a quorum has fenced its absent brokers, with the default session timeout.
     private static final long SETTLED_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /// An election does not interrupt the service. A resting admission looks only once in 5 s.
+    /// An election does not interrupt the service, but a long pause does. A resting admission looks once in 5 s.
     private static final long GAP_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     private boolean inherited;
@@ -26,8 +26,8 @@ final class QuorumService {
     /// @param upToDate whether this controller knows a leader and has applied what is committed
     void observe(boolean upToDate, long nowNanos) {
         hasCaughtUp |= upToDate;
+        hadLeader &= nowNanos - lastLeaderNanos <= GAP_NANOS;
         if (!upToDate) {
-            hadLeader &= nowNanos - lastLeaderNanos <= GAP_NANOS;
             return;
         }
         if (!hadLeader) {
@@ -49,7 +49,7 @@ final class QuorumService {
     }
 
     boolean isInService(long nowNanos) {
-        return hadLeader && nowNanos - firstLeaderNanos >= SETTLED_NANOS;
+        return hadLeader && nowNanos - firstLeaderNanos >= SETTLED_NANOS && nowNanos - lastLeaderNanos <= GAP_NANOS;
     }
 
     /// For this controller's status. Empty unless the quorum is in service.

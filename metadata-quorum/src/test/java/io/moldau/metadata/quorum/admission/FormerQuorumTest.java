@@ -21,8 +21,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Brokers are written as `0 1f 2n`: `f` is fenced, and `n` has a new log directory.
 class FormerQuorumTest {
     private static final Uuid FORMER = new Uuid(7, 7);
+    private static final Uuid FIRST_DRILL = new Uuid(9, 9);
     private static final MetadataRecovery RECOVERY =
-            new MetadataRecovery(List.of(FORMER), 1, 1, 0, List.of(), List.of(), true);
+            new MetadataRecovery(List.of(FORMER, FIRST_DRILL), 1, 1, 0, List.of(), List.of(), true);
 
     private final Hazards hazards = new Hazards();
     private final FormerQuorum former = new FormerQuorum(hazards, 0);
@@ -97,8 +98,8 @@ class FormerQuorumTest {
         ControllerStatus current = status("0 1").setCommittedIndex(6).build();
         ControllerStatus restarted = status("").setCommittedIndex(7).build();
 
-        assertThat(former.mayFence(recovered("0"), List.of(lagging, current, restarted), 0))
-                .isFalse();
+        assertThat(former.replaced(recovered("0"), List.of(lagging, current, restarted), 0))
+                .isEmpty();
     }
 
     @Test
@@ -109,8 +110,8 @@ class FormerQuorumTest {
         ControllerStatus stranger =
                 status("0").setIncarnation(MetadataRecords.id(new Uuid(8, 8))).build();
 
-        assertThat(former.mayFence(recovered("0"), List.of(fenced, stranger), 0))
-                .isFalse();
+        assertThat(former.replaced(recovered("0"), List.of(fenced, stranger), 0))
+                .isEmpty();
         assertThat(hazards.all()).isEmpty();
     }
 
@@ -118,7 +119,7 @@ class FormerQuorumTest {
     void aQuorumIsInServiceAfterThirtySecondsAndThroughAnElection() {
         var service = new QuorumService();
         var cluster = TestImages.withBrokers(2).cluster();
-        service.observe(true, nanos(0));
+        List.of(0, 10, 20).forEach(second -> service.observe(true, nanos(second)));
         assertThat(service.brokers(cluster, nanos(29))).isEmpty();
 
         service.observe(true, nanos(30));
@@ -126,7 +127,7 @@ class FormerQuorumTest {
         assertThat(service.brokers(cluster, nanos(45))).containsExactlyElementsOf(brokers("0 1"));
 
         service.observe(false, nanos(46));
-        service.observe(true, nanos(47));
+        List.of(47, 57, 67).forEach(second -> service.observe(true, nanos(second)));
         assertThat(service.brokers(cluster, nanos(76))).isEmpty();
     }
 
@@ -142,9 +143,32 @@ class FormerQuorumTest {
         assertThat(service.isInService(nanos(17))).isFalse();
     }
 
+    @Test
+    void aProcessThatWasPausedIsNotInService() {
+        var service = new QuorumService();
+        service.inherit(nanos(0));
+
+        assertThat(service.isInService(nanos(20))).isFalse();
+        service.observe(true, nanos(20));
+        assertThat(service.isInService(nanos(20))).isFalse();
+    }
+
+    @Test
+    void eachFormerQuorumIsJudgedByItself() {
+        ControllerStatus original = status("0 1").build();
+        ControllerStatus firstDrill = status("0f")
+                .setIncarnation(MetadataRecords.id(FIRST_DRILL))
+                .setCommittedIndex(1_000)
+                .build();
+
+        assertThat(former.replaced(recovered("0"), List.of(original, firstDrill), 0))
+                .containsExactly(FIRST_DRILL);
+    }
+
     private boolean mayFence(String here, String there, int second) {
         former.poll(nanos(second));
-        return former.mayFence(recovered(here), List.of(status(there).build()), nanos(second));
+        return former.replaced(recovered(here), List.of(status(there).build()), nanos(second))
+                .contains(FORMER);
     }
 
     private static MetadataImage recovered(String brokers) {

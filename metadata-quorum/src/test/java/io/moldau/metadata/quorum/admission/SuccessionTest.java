@@ -72,6 +72,17 @@ class SuccessionTest {
     }
 
     @Test
+    void aQuorumAtAnAddressThatOnlyTheSettingsNameIsFenced() throws IOException {
+        MetadataImage split = apply(
+                TestImages.withBrokers(2),
+                List.of(MetadataRecords.of(TestImages.broker(0, true).toRecord())));
+        try (Admission original = inService(start(1, ORIGINAL, split));
+                Admission _ = start(2, new Uuid(8, 8), recovered(TestImages.withBrokers(1), false), address(1))) {
+            Await.until("the fence", original::isSuperseded);
+        }
+    }
+
+    @Test
     void aReturningVoterIsFencedByTheResponseToItsOwnSurvey() throws IOException {
         MetadataImage stale = TestImages.withBrokers(2);
         try (Admission _ = start(2, new Uuid(8, 8), recovered(stale, false));
@@ -141,17 +152,20 @@ class SuccessionTest {
 
     private Admission inService(Admission voter) {
         Await.until("the rest", voter::isResting);
-        time.advanceMillis(30_000);
+        for (int step = 0; step < 3; step++) {
+            time.advanceMillis(10_000);
+            voter.leadershipInDoubt();
+            Await.until("the next rest", voter::isResting);
+        }
         return voter;
     }
 
     private static MetadataImage recovered(MetadataImage image, boolean knowsAddress) {
         var former = EndpointRecord.newBuilder()
-                .setHost(address(1).host())
+                .setHost(address(knowsAddress ? 1 : 9).host())
                 .setPort(address(1).port())
                 .build();
-        var recovery = new MetadataRecovery(
-                List.of(ORIGINAL), 1, 1, 0, knowsAddress ? List.of(former) : List.of(), List.of(), true);
+        var recovery = new MetadataRecovery(List.of(ORIGINAL), 1, 1, 0, List.of(former), List.of(), true);
         return apply(image, List.of(recovery.toRecord()));
     }
 
