@@ -265,7 +265,7 @@ public final class Admission implements AutoCloseable {
             if (theirs.getHasLog()) {
                 addressedAsVoter();
             }
-            learnOfRecovery(theirs, memberState());
+            learnOfRecovery(theirs, /* compared= */ true, memberState());
             ControllerStatus own = status(memberState());
             if (!isSuperseded() && service.isInService(time.nanoseconds()) && FormerQuorum.isProbe(theirs, own)) {
                 succession.contacted(time.nanoseconds());
@@ -521,12 +521,15 @@ public final class Admission implements AutoCloseable {
         searchClones(state);
     }
 
-    private void learnOfRecovery(ControllerStatus theirs, @Nullable MemberState state) throws IOException {
+    /// @param compared whether a recovered controller with this status has seen the brokers of this quorum, if any
+    private void learnOfRecovery(ControllerStatus theirs, boolean compared, @Nullable MemberState state)
+            throws IOException {
         List<Uuid> replaced = MetadataRecords.uuids(theirs.getSupersededIncarnationsList());
-        if (theirs.getSupersededIncarnationsList().contains(theirs.getIncarnation())) {
-            reportOfRecovery(replaced);
-        } else {
+        // A voter that still lists brokers was fenced in service, which only such a comparison does.
+        if (Succession.isFenced(theirs) ? theirs.getBrokersCount() > 0 : compared) {
             succession.learn(replaced, state);
+        } else {
+            reportOfRecovery(replaced);
         }
     }
 
@@ -559,9 +562,7 @@ public final class Admission implements AutoCloseable {
                 .thenAccept(result -> thread.later(0, () -> {
                     List<Uuid> replaced =
                             formerQuorum.replaced(image.get(), result.statuses().values(), time.nanoseconds());
-                    if (!replaced.isEmpty()) {
-                        var _ = peers.ask(result.statuses().keySet(), fencing(own, replaced));
-                    }
+                    var _ = peers.ask(formerQuorum.recipients(result, replaced), fencing(own, replaced));
                 }));
     }
 
@@ -602,21 +603,24 @@ public final class Admission implements AutoCloseable {
         if (state != null) {
             addresses.addAll(state.others());
         }
-        var _ = peers.ask(addresses, status(state))
-                .thenAccept(result -> thread.later(0, () -> responded(result, state != null)));
+        ControllerStatus sent = status(state);
+        var _ = peers.ask(addresses, sent)
+                .thenAccept(result -> thread.later(0, () -> responded(result, sent, state != null)));
     }
 
-    private void responded(Survey result, boolean afterStart) throws IOException {
+    private void responded(Survey result, ControllerStatus sent, boolean afterStart) throws IOException {
         long now = time.nanoseconds();
         surveys.ended(now);
         endRest();
         MemberState state = memberState();
         ControllerStatus own = status(state);
         for (ControllerStatus theirs : result.statuses().values()) {
-            if (theirs.getBrokersCount() > 0 && theirs.getIncarnation().equals(own.getIncarnation())) {
+            if (!isSuperseded()
+                    && theirs.getBrokersCount() > 0
+                    && theirs.getIncarnation().equals(own.getIncarnation())) {
                 service.inherit(now);
             }
-            learnOfRecovery(theirs, state);
+            learnOfRecovery(theirs, /* compared= */ sent.getBrokersCount() > 0, state);
             witness.observe(theirs);
         }
         succession.surveyed(service.isInService(now), state);

@@ -122,13 +122,23 @@ final class FormerQuorum {
         for (Uuid incarnation : recovered.history().recovery().predecessors()) {
             List<ControllerStatus> voters = statuses.stream()
                     .filter(it -> MetadataRecords.uuid(it.getIncarnation()).equals(incarnation))
-                    .filter(it -> !it.getSupersededIncarnationsList().contains(it.getIncarnation()))
+                    .filter(it -> !Succession.isFenced(it))
                     .toList();
             if (!voters.isEmpty() && mayFence(incarnation, voters, recovered.cluster(), nowNanos)) {
                 replaced.add(incarnation);
             }
         }
         return replaced;
+    }
+
+    /// Who gets the whole status after a probe. A former controller that returns with an empty disk needs it too, or
+    /// it would found another cluster.
+    List<PeerAddress> recipients(Survey probed, List<Uuid> replaced) {
+        return probed.statuses().entrySet().stream()
+                .filter(it -> !replaced.isEmpty()
+                        || (spared.isEmpty() && !it.getValue().getHasLog()))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     private boolean mayFence(Uuid incarnation, List<ControllerStatus> voters, ClusterImage here, long nowNanos) {

@@ -3,6 +3,7 @@ package io.moldau.metadata.quorum.admission;
 import io.moldau.common.Uuid;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.common.hazard.Hazards;
+import io.moldau.metadata.message.ControllerStatus;
 import io.moldau.metadata.quorum.admission.Admission.MemberState;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -40,6 +41,10 @@ final class Succession {
 
     boolean isSuperseded() {
         return superseded;
+    }
+
+    static boolean isFenced(ControllerStatus voter) {
+        return voter.getSupersededIncarnationsList().contains(voter.getIncarnation());
     }
 
     /// Its own incarnation if it is fenced.

@@ -13,6 +13,7 @@ import io.moldau.metadata.message.ControllerStatus;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.RegisterBrokerRecord;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -163,6 +164,16 @@ class FormerQuorumTest {
 
         assertThat(former.replaced(recovered("0"), List.of(original, firstDrill), 0))
                 .containsExactly(FIRST_DRILL);
+    }
+
+    @Test
+    void anEmptyControllerLearnsOfTheRecoveredOneUnlessItsQuorumIsInUse() {
+        var address = new PeerAddress("former", 9093);
+        var empty = new Survey(Map.of(address, ControllerStatus.getDefaultInstance()), List.of(), List.of());
+        assertThat(former.recipients(empty, List.of())).containsExactly(address);
+
+        assertThat(mayFence("0", "0 1", 0)).isFalse();
+        assertThat(former.recipients(empty, List.of())).isEmpty();
     }
 
     private boolean mayFence(String here, String there, int second) {

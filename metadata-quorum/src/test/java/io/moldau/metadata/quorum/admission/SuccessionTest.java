@@ -33,7 +33,7 @@ class SuccessionTest {
 
     private final InMemoryRaftNetwork network = new InMemoryRaftNetwork();
     private final MockTime time = new MockTime();
-    private final Map<Integer, Hazards> hazards = Map.of(1, new Hazards(), 2, new Hazards());
+    private final Map<Integer, Hazards> hazards = Map.of(1, new Hazards(), 2, new Hazards(), 3, new Hazards());
     private final FaultHandler.Recording faults = new FaultHandler.Recording();
 
     @TempDir
@@ -51,7 +51,10 @@ class SuccessionTest {
                 Admission copy = start(2, new Uuid(8, 8), recovered(serving, true), address(1))) {
             Await.until(
                     "the hazards of both",
-                    () -> hazards.values().stream().allMatch(it -> it.count(Hazard.FOREIGN_CONTROLLER) == 1));
+                    () -> hazards.values().stream()
+                                    .filter(it -> it.count(Hazard.FOREIGN_CONTROLLER) == 1)
+                                    .count()
+                            == 2);
             Await.until("the copy's survey", () -> !copy.isSearchingForClones());
             Await.until("the original's rest", original::isResting);
 
@@ -147,6 +150,38 @@ class SuccessionTest {
                                 .anyMatch(it -> it.getBrokersCount() == 2));
                 assertThat(restarted.isSuperseded()).isFalse();
             }
+        }
+    }
+
+    @Test
+    void aVoterThatWasFencedInServiceFencesTheOthers() throws IOException {
+        MetadataImage split = apply(
+                TestImages.withBrokers(2),
+                List.of(MetadataRecords.of(TestImages.broker(0, true).toRecord())));
+        try (Admission reached = inService(start(1, ORIGINAL, split));
+                Admission other = start(3, ORIGINAL, split, address(1))) {
+            Await.until("its rest", other::isResting);
+            try (Admission _ = start(2, new Uuid(8, 8), recovered(TestImages.withBrokers(1), true))) {
+                Await.until("the first fence", reached::isSuperseded);
+            }
+
+            assertThat(reached.statuses(List.of(new Voter(
+                                    3, Uuid.ZERO, address(3).host(), address(3).port())))
+                            .join())
+                    .hasSize(1);
+            assertThat(other.isSuperseded()).isTrue();
+        }
+    }
+
+    @Test
+    void aDrillsResponseDoesNotFenceAVoterThatRestartsInAQuorumInService() throws IOException {
+        MetadataImage image = TestImages.withBrokers(2);
+        try (Admission _ = inService(start(1, ORIGINAL, image));
+                Admission _ = start(2, new Uuid(8, 8), recovered(image, false));
+                Admission restarted = start(3, ORIGINAL, image, address(1), address(2))) {
+            Await.until("its rest", restarted::isResting);
+
+            assertThat(restarted.isSuperseded()).isFalse();
         }
     }
 
