@@ -267,11 +267,13 @@ public final class Admission implements AutoCloseable {
             }
             learnOfRecovery(theirs, /* compared= */ true, memberState());
             ControllerStatus own = status(memberState());
-            if (!isSuperseded() && service.isInService(time.nanoseconds()) && FormerQuorum.isProbe(theirs, own)) {
+            if (!isSuperseded()
+                    && service.isInService(time.nanoseconds())
+                    && FormerQuorum.isProbeOfSuccessor(theirs, own)) {
                 succession.contacted(time.nanoseconds());
             }
             witness.observe(theirs);
-            if (peers.learn(theirs, own)) {
+            if (!FormerQuorum.isProbe(theirs) && peers.learn(theirs, own)) {
                 surveys.request();
             }
             endRest();

@@ -109,8 +109,15 @@ final class FormerQuorum {
                 .build();
     }
 
-    static boolean isProbe(ControllerStatus theirs, ControllerStatus own) {
+    /// It must not replace its sender's last status. Any other status of an open log lists the voters.
+    static boolean isProbe(ControllerStatus theirs) {
         return theirs.getController().getHost().isEmpty()
+                && theirs.getCurrentTerm() > 0
+                && theirs.getVotersCount() == 0;
+    }
+
+    static boolean isProbeOfSuccessor(ControllerStatus theirs, ControllerStatus own) {
+        return isProbe(theirs)
                 && theirs.getCurrentTerm() > own.getCurrentTerm()
                 && Peers.isOfCluster(theirs, own)
                 && !AdmissionRules.mayShareHistory(theirs, MetadataRecords.uuid(own.getIncarnation()));

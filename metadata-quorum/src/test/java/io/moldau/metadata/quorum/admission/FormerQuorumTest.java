@@ -176,6 +176,20 @@ class FormerQuorumTest {
         assertThat(former.recipients(empty, List.of())).isEmpty();
     }
 
+    @Test
+    void aProbeDiffersFromTheStatusOfAControllerThatDoesNotKnowItsHost() {
+        ControllerStatus leader = status("")
+                .setCurrentTerm(5)
+                .addVoters("1")
+                .setVotersSettled(true)
+                .build();
+
+        assertThat(FormerQuorum.isProbe(leader)).isFalse();
+        assertThat(FormerQuorum.isProbe(ControllerStatus.getDefaultInstance())).isFalse();
+        assertThat(FormerQuorum.isProbe(FormerQuorum.probe(leader))).isTrue();
+        assertThat(FormerQuorum.probe(leader).getVotersSettled()).isFalse();
+    }
+
     private boolean mayFence(String here, String there, int second) {
         former.poll(nanos(second));
         return former.replaced(recovered(here), List.of(status(there).build()), nanos(second))
