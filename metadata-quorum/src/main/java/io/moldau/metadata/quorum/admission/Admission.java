@@ -616,16 +616,18 @@ public final class Admission implements AutoCloseable {
         endRest();
         MemberState state = memberState();
         ControllerStatus own = status(state);
+        boolean othersInService = !isSuperseded()
+                && result.statuses().values().stream()
+                        .anyMatch(it ->
+                                it.getBrokersCount() > 0 && it.getIncarnation().equals(own.getIncarnation()));
+        if (othersInService) {
+            service.inherit(now);
+        }
         for (ControllerStatus theirs : result.statuses().values()) {
-            if (!isSuperseded()
-                    && theirs.getBrokersCount() > 0
-                    && theirs.getIncarnation().equals(own.getIncarnation())) {
-                service.inherit(now);
-            }
             learnOfRecovery(theirs, /* compared= */ sent.getBrokersCount() > 0, state);
             witness.observe(theirs);
         }
-        succession.surveyed(service.isInService(now), state);
+        succession.surveyed(othersInService || service.isInService(now), state);
         peers.learn(result, own);
         standing.surveyed(recentLogs.complete(result, now));
         int voters = settings.isFixed() ? settings.fixedVoters().size() : state == null ? 0 : state.voters();

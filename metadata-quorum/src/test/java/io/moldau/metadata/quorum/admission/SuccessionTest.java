@@ -12,6 +12,7 @@ import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.MetadataRecovery;
 import io.moldau.metadata.quorum.Voter;
 import io.moldau.metadata.quorum.transport.InMemoryRaftNetwork;
+import io.moldau.metadata.quorum.transport.RaftMessage;
 import io.moldau.metadata.record.EndpointRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.testing.Await;
@@ -182,6 +183,25 @@ class SuccessionTest {
             Await.until("its rest", restarted::isResting);
 
             assertThat(restarted.isSuperseded()).isFalse();
+        }
+    }
+
+    @Test
+    void aBrokerDoesNotFenceAVoterThatWasPausedInAQuorumInService() throws IOException {
+        MetadataImage image = TestImages.withBrokers(2);
+        try (Admission serving = inService(start(1, ORIGINAL, image));
+                Admission paused = start(2, ORIGINAL, image, address(1))) {
+            Await.until("its rest", paused::isResting);
+            // Its thread needs the monitor.
+            synchronized (paused) {
+                inService(serving);
+            }
+            int asked = network.sent(RaftMessage.STATUS);
+
+            paused.superseded(List.of(ORIGINAL));
+
+            Await.until("its survey", () -> network.sent(RaftMessage.STATUS) > asked && paused.isResting());
+            assertThat(paused.isSuperseded()).isFalse();
         }
     }
 
