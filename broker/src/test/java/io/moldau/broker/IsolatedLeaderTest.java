@@ -11,6 +11,7 @@ import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
@@ -24,7 +25,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Broker 2 loses the controller, whose own broker takes over the partition. Clients still reach both.
 @RunsIn(Part.CI)
@@ -35,10 +36,11 @@ class IsolatedLeaderTest {
     /// The clients' own refresh of their metadata would take five minutes.
     private static final Duration SOON = Duration.ofSeconds(90);
 
-    /// With acks=all the producer sends no further request while its earlier ones wait.
+    /// With acks=all the producer sends no further request while its earlier ones wait. Without a back-off it is
+    /// connected to the old leader again before it requests metadata.
     @ParameterizedTest
-    @ValueSource(strings = {"1", "all"})
-    void itsClientsFindTheNewLeader(String acks, @TempDir Path data) throws Exception {
+    @CsvSource({"1, 50", "all, 50", "all, 0"})
+    void itsClientsFindTheNewLeader(String acks, int reconnectMs, @TempDir Path data) throws Exception {
         int port = FreePorts.next();
         try (var firewall = new InboundFirewall(port);
                 var cluster = new TestCluster(data)) {
@@ -64,7 +66,9 @@ class IsolatedLeaderTest {
                         .all()
                         .get();
             }
-            try (var producer = new KafkaProducer<>(client, new StringSerializer(), new StringSerializer());
+            var ofProducer = new HashMap<>(client);
+            ofProducer.put("reconnect.backoff.ms", reconnectMs);
+            try (var producer = new KafkaProducer<>(ofProducer, new StringSerializer(), new StringSerializer());
                     var consumer = new KafkaConsumer<>(client, new StringDeserializer(), new StringDeserializer())) {
                 consumer.assign(List.of(ORDERS));
                 consumer.seek(ORDERS, 0);

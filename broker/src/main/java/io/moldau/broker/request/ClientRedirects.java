@@ -1,6 +1,7 @@
 package io.moldau.broker.request;
 
 import io.moldau.wire.message.FetchRequestData;
+import io.moldau.wire.message.ProduceRequestData;
 import io.moldau.wire.protocol.Message;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -13,6 +14,8 @@ public final class ClientRedirects {
 
     /// Guarded by itself.
     private final Set<Runnable> connections = new LinkedHashSet<>();
+
+    private volatile boolean rejecting;
 
     /// @param close ends the connection's waiting requests and closes it; called on any thread
     /// @return to be run when the connection has closed
@@ -33,6 +36,16 @@ public final class ClientRedirects {
             open = List.copyOf(connections);
         }
         open.forEach(Runnable::run);
+    }
+
+    /// A Java producer that returns at once sends its metadata request behind a produce request that waits here for
+    /// ever. While those with `acks=all` are rejected it has no connection to this broker, and asks another.
+    public void rejectWaitingProduces(boolean reject) {
+        rejecting = reject;
+    }
+
+    boolean rejects(Message request) {
+        return rejecting && request instanceof ProduceRequestData produce && produce.acks() == -1;
     }
 
     /// On the connection's event loop, before the request is handled.

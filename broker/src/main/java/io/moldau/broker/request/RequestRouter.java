@@ -97,6 +97,12 @@ public final class RequestRouter {
     /// The second half of [#dispatch].
     public void handle(RequestContext context, Message request) {
         redirects.onRequest(context, request);
+        if (redirects.rejects(request)) {
+            // First, so that no later batch of the connection overtakes this one.
+            context.closeAfterResponse("this broker is isolated");
+            context.disconnect("this broker is isolated");
+            return;
+        }
         routeOf(context).handle(context, request, metrics);
     }
 

@@ -3,6 +3,7 @@ package io.moldau.broker.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.wire.message.FetchRequestData;
+import io.moldau.wire.message.ProduceRequestData;
 import io.moldau.wire.protocol.ApiKey;
 import io.moldau.wire.protocol.Message;
 import java.lang.reflect.Proxy;
@@ -50,6 +51,19 @@ class ClientRedirectsTest {
         redirects.closeAll();
 
         assertThat(closed).containsExactly("open");
+    }
+
+    @Test
+    void onlyProducesThatWouldWaitAreRejected() {
+        var waiting = new ProduceRequestData().setAcks((short) -1);
+        assertThat(redirects.rejects(waiting)).isFalse();
+
+        redirects.rejectWaitingProduces(true);
+
+        assertThat(redirects.rejects(waiting)).isTrue();
+        assertThat(redirects.rejects(new ProduceRequestData().setAcks((short) 1)))
+                .isFalse();
+        assertThat(redirects.rejects(new FetchRequestData())).isFalse();
     }
 
     private boolean isRedirected(ApiKey api, short version, Message request) {

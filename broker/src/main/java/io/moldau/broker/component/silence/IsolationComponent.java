@@ -25,6 +25,9 @@ public final class IsolationComponent implements Component {
 
     private static final long INTERVAL_MS = 1_000;
 
+    /// Longer than a Java client's back-off for metadata by default.
+    private static final long REJECTING_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
+
     private final NodeContext node;
     private final BrokerRegistrar registrar;
     private final PeerActivity activity;
@@ -32,6 +35,8 @@ public final class IsolationComponent implements Component {
     private final ClientRedirects redirects = new ClientRedirects();
     /// Followers whose port refused the last probe.
     private final Set<Integer> stopped = ConcurrentHashMap.newKeySet();
+
+    private long redirectedNanos;
 
     public IsolationComponent(NodeContext node, BrokerRegistrar registrar, PeerActivity activity) {
         this.node = node;
@@ -59,6 +64,11 @@ public final class IsolationComponent implements Component {
         activity.watchFetches(followers);
         stopped.retainAll(followers);
         Isolation.Verdict verdict = isolation.check(unconfirmedNanos, followers, this::cannotBeLeading, nowNanos);
+        if (verdict.redirect()) {
+            redirectedNanos = nowNanos;
+        }
+        redirects.rejectWaitingProduces(
+                !verdict.silentFollowers().isEmpty() && nowNanos - redirectedNanos < REJECTING_NANOS);
         if (verdict.silentFollowers().isEmpty()) {
             node.hazards().clear(Hazard.BROKER_ISOLATED, "");
             return;
