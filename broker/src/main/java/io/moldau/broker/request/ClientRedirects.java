@@ -9,7 +9,7 @@ import java.util.Set;
 
 /// Closes the connections of producers, consumers and group members, which makes them request metadata, usually from
 /// another broker. An error code would not: a client prefers a broker to which it is connected. A client that returns
-/// is served. Thread-safe; it holds one entry for each such connection.
+/// is served, except as [#rejectWaitingProduces] says. Thread-safe; it holds one entry for each such connection.
 public final class ClientRedirects {
 
     /// Guarded by itself.
