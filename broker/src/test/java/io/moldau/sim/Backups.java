@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Continuous backups to a faulty store, with prunes beside them. Every cut is read back and checked.
 final class Backups {
@@ -54,7 +55,14 @@ final class Backups {
     /// When each high watermark of each partition was first seen.
     private final Map<TopicPartition, TreeMap<Long, Long>> committedAt = new HashMap<>();
 
+    /// Its own, so that the choice of a cut does not change the run.
+    private final SplittableRandom choice;
+
+    private @Nullable RestoredCut toRestore;
+    private int candidates;
+
     Backups(SimulatedCluster cluster) {
+        this.choice = new SplittableRandom(cluster.seed());
         this.cluster = cluster;
         this.objects = cluster.store(URL);
         this.random = cluster.scheduler().split();
@@ -67,6 +75,12 @@ final class Backups {
     void start() {
         look();
         round();
+    }
+
+    /// A complete cut from any time of the run, null if there was none.
+    @Nullable
+    RestoredCut toRestore() {
+        return toRestore;
     }
 
     private void look() {
@@ -85,18 +99,27 @@ final class Backups {
     }
 
     private void round() {
-        var store = new BackupStore(objects.snapshot());
+        SimulatedStore snapshot = objects.snapshot();
+        var store = new BackupStore(snapshot);
+        Restore restore = cluster.restore();
         try {
-            List<CutName> cuts = store.cuts();
+            List<CutName> cuts = store.cuts().stream()
+                    .filter(it -> restore == null
+                            || !it.source().equals(restore.cut().name().source()))
+                    .toList();
             for (CutName cut : cuts) {
                 // Old cuts are read again, because a prune may have damaged them.
                 check(store, cut);
                 if (checked.add(cut)) {
                     cluster.log().note(null, "cut checked", "");
                 }
+                if (!cut.isIncomplete() && choice.nextInt(++candidates) == 0) {
+                    toRestore = RestoredCut.of(cluster, snapshot, cut, store.read(cut));
+                }
             }
             // A cut that the metadata does not list is recognized by its time.
-            if (!cluster.log().kinds().contains("clock step")
+            if (restore == null
+                    && !cluster.log().kinds().contains("clock step")
                     && objects.keys().stream().anyMatch(key -> key.startsWith("forks/"))) {
                 cluster.fail("a backup has marked a cut of its own history as another's", null);
             }
@@ -106,8 +129,9 @@ final class Backups {
         } catch (StoreException e) {
             cluster.fail("a cut cannot be restored: " + e.getMessage(), e);
         }
-        objects.setFailureRate(random.nextInt(3) == 0 ? 0.05 : 0);
-        objects.setDown(random.nextInt(8) == 0);
+        boolean mayFail = restore == null || !restore.isCalm();
+        objects.setFailureRate(mayFail && random.nextInt(3) == 0 ? 0.05 : 0);
+        objects.setDown(mayFail && random.nextInt(8) == 0);
         cluster.scheduler().after(ROUND_NANOS, null, "round of backup checks", this::round);
     }
 

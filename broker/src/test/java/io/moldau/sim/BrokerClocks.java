@@ -23,6 +23,13 @@ final class BrokerClocks {
                 + TimeUnit.NANOSECONDS.toMillis(cluster.scheduler().now());
     }
 
+    /// A restored queue's state comes from the original's clocks.
+    void inherit(BrokerClocks original) {
+        steps.clear();
+        steps.addAll(original.steps);
+        stepped();
+    }
+
     void stepped() {
         LongSummaryStatistics ahead = cluster.nodes().stream()
                 .mapToLong(node -> node.milliseconds() - nowMs())

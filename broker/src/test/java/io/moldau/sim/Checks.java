@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// What must hold after every step. Looks at the node at which something has just happened and keeps
@@ -77,6 +78,25 @@ final class Checks {
 
     GroupChecker groups() {
         return groups;
+    }
+
+    /// What the original had committed up to the cut counts as committed here.
+    void inherit(RestoredCut cut) {
+        Checks original = cut.original().checks();
+        cut.ends().forEach((id, end) -> commits.inherit(id, original.commits.history(id), end));
+        transactions.inherit(original.transactions, cut);
+        if (queue != null) {
+            queue.inherit(Objects.requireNonNull(original.queue), cut);
+        }
+        shares.inherit(original.shares, cut);
+    }
+
+    /// How many records that partition has committed so far.
+    int committedIn(TopicPartition partition) {
+        TopicImage topic = metadata.image().topics().topic(partition.topic());
+        return topic == null
+                ? 0
+                : commits.history(new TopicIdPartition(topic.id(), partition)).size();
     }
 
     /// Something happened at this machine, or to the quorum.

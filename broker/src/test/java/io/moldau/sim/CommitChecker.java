@@ -27,6 +27,22 @@ final class CommitChecker {
         return histories.computeIfAbsent(partition, key -> new History());
     }
 
+    /// The partition begins with the original's records below `end`. Every leader must have them.
+    void inherit(TopicIdPartition id, History original, int end) {
+        if (end > original.size()) {
+            cluster.fail("the cut has " + id.topicPartition() + " up to " + end + ", beyond what was committed", null);
+            return;
+        }
+        History history = history(id);
+        for (int offset = 0; offset < end; offset++) {
+            long content = original.content(offset);
+            history.append(original.epoch(offset), content, -1);
+            if (content >= 0 && !Checks.isInternal(id)) {
+                history.sequence((int) (content >> 32), (int) content);
+            }
+        }
+    }
+
     /// A leader says that everything below is committed.
     void committed(SimulatedNode leader, TopicIdPartition id, int leaderEpoch, int highWatermark) {
         History history = history(id);

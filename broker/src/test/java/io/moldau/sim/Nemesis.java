@@ -35,8 +35,12 @@ final class Nemesis {
 
     void start() {
         active = cluster.scenario().level() > 0 && cluster.scenario().family() == Scenario.Family.NEMESIS;
-        // The cluster comes into being first.
-        scheduler.after(2_500_000_000L, null, "nemesis", this::next);
+        // The cluster comes into being first. One that is being restored exists already.
+        scheduler.after(
+                cluster.restore() == null ? 2_500_000_000L : random.nextLong(meanPauseNanos),
+                null,
+                "nemesis",
+                this::next);
     }
 
     /// Everything is put right again.
@@ -411,6 +415,10 @@ final class Nemesis {
     }
 
     private void topics() {
+        if (cluster.restore() != null && !cluster.clients().areStarted()) {
+            // If an attempt fails, a topic would make the cluster unfit for the next one.
+            return;
+        }
         if (temporaryTopics > 0 && random.nextBoolean()) {
             cluster.admin().delete("temporary-" + random.nextInt(temporaryTopics));
         } else if (temporaryTopics < 3) {

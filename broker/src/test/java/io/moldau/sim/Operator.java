@@ -175,7 +175,7 @@ final class Operator {
                 .forEach(node -> startWithin(node, 100));
         int seconds = random.nextInt(4) == 0 ? LONG_ABSENCE_SECONDS : SHORT_ABSENCE_SECONDS;
         // Producers could only retry meanwhile, and their retries would be most of the run's steps.
-        cluster.pauseProducers(seconds);
+        cluster.clients().pauseProducers(seconds);
         return seconds;
     }
 

@@ -15,6 +15,7 @@ import io.moldau.metadata.image.loader.MetadataLoader;
 import io.moldau.metadata.message.CutRequest;
 import io.moldau.metadata.message.CutResponse;
 import io.moldau.metadata.message.MetadataEntry;
+import io.moldau.metadata.record.RestoreRecord;
 import io.moldau.wire.record.RecordBatch;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -235,5 +236,9 @@ public final class Planted {
         Method method = of.getClass().getDeclaredMethod(name, parameters);
         method.setAccessible(true);
         return method;
+    }
+
+    public static boolean anyLoad(RestoreRecord.Load load) {
+        return true;
     }
 }

@@ -357,6 +357,16 @@ enum PlantedBug {
                     "collect",
                     "collectDataFirst")),
 
+    /// A restore elects leaders when each broker has reported any progress.
+    RESTORE_OPENS_EARLY(
+            CommitChecker.class,
+            new Swap(
+                    "io/moldau/metadata/controller/op/RestoreCalls",
+                    "awaitedBrokers",
+                    "io/moldau/metadata/record/RestoreRecord$Load",
+                    "getComplete",
+                    "anyLoad")),
+
     /// The default retention applies to a log until the settings of its topic arrive.
     RETENTION_BEFORE_SETTINGS(
             SurvivalChecker.class,

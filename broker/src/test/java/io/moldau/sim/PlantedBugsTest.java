@@ -27,6 +27,7 @@ class PlantedBugsTest {
     private static final Map<PlantedBug, Long> QUICK = Map.ofEntries(
             Map.entry(PlantedBug.BACKUP_COMPLETE_NOT_HELD, Backups.FIRST_SEED + 14),
             Map.entry(PlantedBug.BACKUP_DATA_BEFORE_OFFSETS, Backups.FIRST_SEED + 66),
+            Map.entry(PlantedBug.RESTORE_OPENS_EARLY, Backups.FIRST_SEED),
             Map.entry(PlantedBug.NO_FSYNC, 40L),
             Map.entry(PlantedBug.MOVE_BEFORE_FSYNC, Rebalancing.FIRST_SEED),
             Map.entry(PlantedBug.DELAYED_RECORDS_FORGOTTEN, WorkQueues.FIRST_SEED + 1),

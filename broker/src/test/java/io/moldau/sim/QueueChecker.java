@@ -61,6 +61,25 @@ final class QueueChecker {
                 _ -> new QueueHistory(cluster.checks().commits().history(id)));
     }
 
+    /// Takes over the original's records and dead letters up to the cut. The [ShareChecker] adds the acknowledgements.
+    void inherit(QueueChecker original, RestoredCut cut) {
+        clocks.inherit(original.clocks);
+        cut.ends().keySet().stream()
+                .filter(id -> !Checks.isInternal(id))
+                .forEach(id -> of(id).inherit(original.of(id)));
+        cut.ends().forEach((id, end) -> {
+            for (; id.topic().equals(WorkQueues.LETTERS) && committedLetters < end; committedLetters++) {
+                int epoch = cluster.checks().commits().history(id).epoch(committedLetters);
+                Letter letter =
+                        Objects.requireNonNull(original.writtenLetters.get(new Position(committedLetters, epoch)));
+                // The partitions of a cut end at slightly different times.
+                if (letter.offset() < cut.end(letter.from())) {
+                    Objects.requireNonNull(partitions.get(letter.from())).addLetter(letter.offset(), letter.cause());
+                }
+            }
+        });
+    }
+
     // ---- logs
 
     /// A replica has these batches.
@@ -325,6 +344,7 @@ final class QueueChecker {
     /// A leader that is replaced between a dead letter and the write of its state leaves that letter to be sent again.
     private boolean keepsLeaders() {
         return cluster.scenario().level() == 0
+                && cluster.restore() == null
                 && !Rebalancing.isIn(seed)
                 && !Undeletes.isIn(seed)
                 && !LostQuorum.isIn(seed);

@@ -39,6 +39,12 @@ final class QueueHistory {
         this.history = history;
     }
 
+    /// Takes over the times of the records that a backup has kept.
+    void inherit(QueueHistory original) {
+        timestamps.putAll(original.timestamps);
+        committedMs.addAll(original.committedMs.subList(0, Math.min(size(), original.committedMs.size())));
+    }
+
     int size() {
         return history.size();
     }

@@ -202,6 +202,28 @@ record Scenario(
                 Family.LASTING_FAULTS);
     }
 
+    /// The same machines and clients, and a short time of faults from the start of the restore on.
+    Scenario forRestore(SplittableRandom random) {
+        return new Scenario(
+                controllers,
+                brokers,
+                combined,
+                topics,
+                partitions,
+                forcing,
+                losesPower,
+                Restore.FAULT_SECONDS,
+                random.nextInt(4),
+                segmentBytes,
+                metadataTail,
+                members,
+                transactors,
+                compacts,
+                shareConsumers,
+                directories,
+                Family.NEMESIS);
+    }
+
     /// How old records are when they are produced. With an operator, older than the default retention allows.
     long recordAgeMs() {
         return family == Family.OPERATOR ? TimeUnit.DAYS.toMillis(30) : 0;

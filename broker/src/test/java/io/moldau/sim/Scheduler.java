@@ -52,7 +52,8 @@ final class Scheduler {
     private long steps;
     private @Nullable Machine last;
 
-    Scheduler(long seed, EventLog log) {
+    Scheduler(long seed, long startNanos, EventLog log) {
+        this.now = startNanos;
         this.random = new SplittableRandom(seed);
         this.log = log;
     }

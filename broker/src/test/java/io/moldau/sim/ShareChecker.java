@@ -1,11 +1,15 @@
 package io.moldau.sim;
 
+import io.moldau.broker.coordinator.share.ShareStateTopic;
 import io.moldau.broker.replica.HostedPartition;
 import io.moldau.broker.replica.Partition;
 import io.moldau.common.TopicIdPartition;
+import io.moldau.common.TopicPartition;
 import io.moldau.metadata.partition.PartitionRegistration;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +26,15 @@ final class ShareChecker {
         private final BitSet confirmed = new BitSet();
     }
 
+    /// Members have sent these acknowledgements, or got their confirmation, when the share coordinator had committed
+    /// `stateEnd` records.
+    private record Settlement(
+            TopicIdPartition id, BitSet offsets, BitSet rejected, boolean isConfirmed, int stateEnd) {}
+
+    private static final TopicPartition STATE = new TopicPartition(ShareStateTopic.NAME, 0);
+
     private final SimulatedCluster cluster;
+    private final List<Settlement> settlements = new ArrayList<>();
     private final Map<TopicIdPartition, Progress> partitions = new HashMap<>();
 
     ShareChecker(SimulatedCluster cluster) {
@@ -63,12 +75,34 @@ final class ShareChecker {
         }
     }
 
-    void settled(TopicIdPartition id, BitSet offsets) {
-        of(id).settled.or(offsets);
+    void settled(TopicIdPartition id, BitSet offsets, BitSet rejected) {
+        add(new Settlement(id, offsets, rejected, false, cluster.checks().committedIn(STATE)));
     }
 
-    void confirmed(TopicIdPartition id, BitSet offsets) {
-        of(id).confirmed.or(offsets);
+    void confirmed(TopicIdPartition id, BitSet offsets, BitSet rejected) {
+        add(new Settlement(id, offsets, rejected, true, cluster.checks().committedIn(STATE)));
+    }
+
+    private void add(Settlement it) {
+        settlements.add(it);
+        QueueChecker queue = cluster.checks().queue();
+        (it.isConfirmed() ? of(it.id()).confirmed : of(it.id()).settled).or(it.offsets());
+        if (queue != null && it.isConfirmed()) {
+            queue.confirmed(it.id(), it.offsets(), it.rejected());
+        } else if (queue != null) {
+            queue.settled(it.id(), it.offsets(), it.rejected());
+        }
+    }
+
+    /// The cut's state has what was confirmed by its end, and lacks what was sent after it.
+    void inherit(ShareChecker original, RestoredCut cut) {
+        int stateEnd = cut.end(STATE);
+        for (Settlement it : original.settlements) {
+            if (it.stateEnd() < stateEnd || (it.isConfirmed() && it.stateEnd() == stateEnd)) {
+                BitSet inCut = it.offsets().get(0, cut.ends().getOrDefault(it.id(), 0));
+                add(new Settlement(it.id(), inCut, it.rejected(), it.isConfirmed(), 0));
+            }
+        }
     }
 
     int confirmedCount(TopicIdPartition id) {

@@ -9,6 +9,7 @@ import io.moldau.metadata.controller.NodeCall;
 import io.moldau.metadata.controller.OperatorCalls;
 import io.moldau.metadata.controller.op.AlterRecovery;
 import io.moldau.metadata.controller.op.ChangeBroker;
+import io.moldau.metadata.controller.op.RestoreCalls;
 import io.moldau.metadata.controller.op.TrashCalls;
 import io.moldau.metadata.controller.op.TrashPolicy;
 import io.moldau.metadata.image.BrokerMode;
@@ -16,10 +17,13 @@ import io.moldau.metadata.image.ClusterImage;
 import io.moldau.metadata.image.ConfigResource;
 import io.moldau.metadata.message.AlterRecoveryRequest;
 import io.moldau.metadata.message.ChangeBrokerRequest;
+import io.moldau.metadata.message.FinishRestoreRequest;
 import io.moldau.metadata.message.OperateRequest;
 import io.moldau.metadata.message.PurgeTopicsRequest;
+import io.moldau.metadata.message.StartRestoreRequest;
 import io.moldau.metadata.message.UndeleteTopicRequest;
 import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.metadata.record.RestoreRecord;
 import io.moldau.wire.message.AlterPartitionReassignmentsRequestData;
 import io.moldau.wire.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
 import io.moldau.wire.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
@@ -74,6 +78,10 @@ final class SimulatedAdmin extends SimulatedClient {
         record ElectPreferred() implements Task {}
 
         record FinishRecovery() implements Task {}
+
+        record StartRestore(RestoreRecord.Wanted wanted) implements Task {}
+
+        record FinishRestore() implements Task {}
 
         record Change(int broker, ChangeBrokerRequest.Action action) implements Task {}
 
@@ -140,6 +148,16 @@ final class SimulatedAdmin extends SimulatedClient {
 
     void finishRecovery() {
         tasks.add(new Task.FinishRecovery());
+        next();
+    }
+
+    void restore(RestoreRecord.Wanted wanted) {
+        tasks.add(new Task.StartRestore(wanted));
+        next();
+    }
+
+    void finishRestore() {
+        tasks.add(new Task.FinishRestore());
         next();
     }
 
@@ -227,6 +245,12 @@ final class SimulatedAdmin extends SimulatedClient {
                         PurgeTopicsRequest.newBuilder()
                                 .addTopicIds(MetadataRecords.id(id))
                                 .build());
+            case Task.StartRestore(RestoreRecord.Wanted wanted) ->
+                operate(
+                        task,
+                        RestoreCalls.START,
+                        StartRestoreRequest.newBuilder().setWanted(wanted).build());
+            case Task.FinishRestore() -> operate(task, RestoreCalls.FINISH, FinishRestoreRequest.getDefaultInstance());
             case Task.SetOfGroup(String group, String key, String value) ->
                 set(task, new ConfigResource(ConfigResource.Type.GROUP, group), key, value);
             case Task.SetOfBrokers(String key, String value) -> set(task, ConfigResource.brokerDefault(), key, value);
@@ -391,7 +415,10 @@ final class SimulatedAdmin extends SimulatedClient {
         boolean waitsForRecovery = task instanceof Task.Purge
                 && error == Errors.INVALID_REQUEST
                 && cluster().checks().metadata().image().isRecoveryUnfinished();
-        if (error == Errors.NONE || alsoFine.contains(error) || waitsForRecovery) {
+        boolean waitsForRestore = error == Errors.POLICY_VIOLATION
+                && cluster().restore() != null
+                && !(task instanceof Task.StartRestore || task instanceof Task.FinishRestore);
+        if (error == Errors.NONE || alsoFine.contains(error) || waitsForRecovery || waitsForRestore) {
             tasks.removeFirst();
             next();
             return;

@@ -3,8 +3,6 @@ package io.moldau.sim;
 import io.moldau.broker.coordinator.group.OffsetsTopic;
 import io.moldau.broker.coordinator.transaction.TransactionsTopic;
 import io.moldau.common.Errors;
-import io.moldau.common.TopicIdPartition;
-import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
 import io.moldau.log.store.SimulatedStore;
 import io.moldau.metadata.channel.NodeToController;
@@ -55,17 +53,16 @@ final class SimulatedCluster {
     private final Checks checks;
     private final Path scratch;
     private final SimulatedAdmin admin;
-    private final List<SimulatedProducer> producers = new ArrayList<>();
-    private final List<SimulatedConsumer> consumers = new ArrayList<>();
-    private final List<SimulatedCommitter> committers = new ArrayList<>();
-    private final List<SimulatedMember> members = new ArrayList<>();
-    private final List<SimulatedTransactor> transactors = new ArrayList<>();
-    private final List<SimulatedShareConsumer> shareConsumers = new ArrayList<>();
+    private final Clients clients;
     private final Map<String, SimulatedStore> stores = new TreeMap<>();
     private final Nemesis nemesis;
     private final @Nullable Operator operator;
     private final @Nullable LostQuorum lostQuorum;
     private final @Nullable LastingFaults lastingFaults;
+    private final @Nullable Restore restore;
+    private @Nullable Tiering tiering;
+    private @Nullable Undeletes undeletes;
+    private @Nullable Backups backups;
     private @Nullable SimulatedNode spare;
     private boolean quorumScheduled;
     private @Nullable SimulationFailure failure;
@@ -73,12 +70,21 @@ final class SimulatedCluster {
     /// @param scratch a directory for files that are no part of what is simulated
     /// @param lines gets a line for every event; null where nobody reads
     SimulatedCluster(long seed, Path scratch, @Nullable Consumer<String> lines) {
+        this(seed, scratch, new EventLog(lines), null);
+    }
+
+    /// @param backup what the cluster is restored from; null for a new one
+    private SimulatedCluster(long seed, Path scratch, EventLog log, @Nullable RestoredCut backup) {
         this.seed = seed;
         this.scratch = scratch;
-        this.log = new EventLog(lines);
-        this.scheduler = new Scheduler(seed, log);
+        this.log = log;
+        this.scheduler = backup == null
+                ? new Scheduler(seed, 0, log)
+                : new Scheduler(~seed, backup.original().scheduler.now(), log);
         this.random = scheduler.split();
-        this.scenario = Scenario.of(seed, scheduler.split());
+        this.scenario = backup == null
+                ? Scenario.of(seed, scheduler.split())
+                : backup.original().scenario.forRestore(scheduler.split());
         this.quorum = new SimulatedQuorum.Group(
                 scenario.controllers(), scheduler.split(), AppliedMetadata.TAIL_BYTES, scenario.metadataTail());
         this.network = new SimulatedNetwork(scheduler, this::processAt);
@@ -87,9 +93,11 @@ final class SimulatedCluster {
             nodes.add(new SimulatedNode(this, id));
         }
         this.admin = new SimulatedAdmin(this);
+        this.clients = new Clients(this, random);
         this.nemesis = new Nemesis(this);
+        this.restore = backup == null ? null : new Restore(this, backup);
         this.operator = scenario.family() == Scenario.Family.OPERATOR ? new Operator(this) : null;
-        this.lostQuorum = LostQuorum.isIn(seed) ? new LostQuorum(this) : null;
+        this.lostQuorum = LostQuorum.isIn(seed) && backup == null ? new LostQuorum(this) : null;
         this.lastingFaults =
                 scenario.family() == Scenario.Family.LASTING_FAULTS ? new LastingFaults(this, nemesis) : null;
         log.note(null, "scenario", scenario.toString(), seed);
@@ -142,8 +150,20 @@ final class SimulatedCluster {
         return undeletes == null ? () -> false : undeletes.mayHide(node, topicId);
     }
 
-    boolean hasClients() {
-        return !producers.isEmpty();
+    /// Null unless the seed's faults last.
+    @Nullable
+    LastingFaults lastingFaults() {
+        return lastingFaults;
+    }
+
+    /// Null unless this cluster is restored from a backup.
+    @Nullable
+    Restore restore() {
+        return restore;
+    }
+
+    Clients clients() {
+        return clients;
     }
 
     SimulatedQuorum.Group quorum() {
@@ -268,10 +288,6 @@ final class SimulatedCluster {
         }
     }
 
-    void pauseProducers(int seconds) {
-        producers.forEach(it -> it.pauseUntil(scheduler.now() + TimeUnit.SECONDS.toNanos(seconds)));
-    }
-
     /// A process has ended itself, as its last log directory failed.
     void nodeHalted(SimulatedNode node) {
         crash(node, SimulatedNode.End.KILLED);
@@ -299,8 +315,14 @@ final class SimulatedCluster {
         }
         elections();
         admin.start();
-        createTopics();
-        startClients();
+        if (restore == null) {
+            createTopics();
+            clients.start();
+        } else {
+            restore.start();
+            // Faults would only delay the request.
+            advance(RECOVERY_SECONDS, restore::isRequested);
+        }
         if (operator != null) {
             runWith(operator);
             return;
@@ -321,7 +343,8 @@ final class SimulatedCluster {
             }
         }
         if (Backups.isIn(seed)) {
-            new Backups(this).start();
+            backups = new Backups(this);
+            backups.start();
         }
         if (Undeletes.isIn(seed)) {
             undeletes = new Undeletes(this);
@@ -332,20 +355,18 @@ final class SimulatedCluster {
             return;
         }
         nemesis.stop();
+        if (restore != null) {
+            awaitRestore(restore);
+        }
         if (tiering != null) {
             tiering.calmDown();
-            readAgain();
+            clients.readAgain();
         }
         if (undeletes != null) {
             undeletes.calmDown();
         }
         log.note(null, "trouble ends", "");
-        producers.forEach(SimulatedProducer::stopMakingRecords);
-        members.forEach(SimulatedMember::calmDown);
-        shareConsumers.forEach(SimulatedShareConsumer::calmDown);
-        for (int i = 0; i < transactors.size(); i++) {
-            transactors.get(i).calmDown(i % 2 > 0);
-        }
+        clients.calmDown();
         if (!advance(RECOVERY_SECONDS, () -> isWell() || (undeletes != null && undeletes.hasReclaimed()))
                 && !(Rebalancing.isIn(seed) && advance(Rebalancing.secondsLeftToCopy(this), this::isWell))
                 // The last move can end just before the deadline, and progress takes two looks to show.
@@ -362,6 +383,21 @@ final class SimulatedCluster {
             checks.finalLook(checks.metadata().image());
         }
         check();
+        if (restore == null && backups != null && backups.toRestore() instanceof RestoredCut backup) {
+            new SimulatedCluster(seed, scratch, log, backup).run();
+        }
+    }
+
+    /// Faults can delay a restore until they end. The clients then still get some time to write.
+    private void awaitRestore(Restore running) {
+        running.calmDown();
+        if (tiering != null) {
+            tiering.calmDown();
+        }
+        if (!advance(RECOVERY_SECONDS, running::isFinished)) {
+            throw failed(new SimulationFailure(Restore.class, "the restore does not end: " + running, null));
+        }
+        advance(1, () -> false);
     }
 
     /// Producers can fill segments faster than leaders upload them, and each upload makes the previous manifest
@@ -396,7 +432,7 @@ final class SimulatedCluster {
             faults.startAll();
         }
         advance(4, () -> false);
-        producers.forEach(SimulatedProducer::stopMakingRecords);
+        clients.calmDown();
         if (!advance(RECOVERY_SECONDS / 2, faults.refusals()::isEmpty)) {
             faults.refusals().unexplained().ifPresent(refusal -> fail(refusal, null));
         }
@@ -445,6 +481,7 @@ final class SimulatedCluster {
                 .append(", ")
                 .append(what.checker().getSimpleName())
                 .append(": ")
+                .append(restore == null ? "" : "in the restored cluster, ")
                 .append(what.getMessage());
         text.append("\n  at ")
                 .append(scheduler.now() / 1_000_000)
@@ -523,150 +560,10 @@ final class SimulatedCluster {
         });
     }
 
-    /// As soon as all topics are there.
-    private void startClients() {
-        scheduler.after(200_000_000, admin, "start clients", () -> {
-            List<TopicIdPartition> partitions = partitions(checks.metadata().image());
-            if (partitions.size() < scenario.topics() * scenario.partitions()
-                    || checks.metadata().image().topics().topic(OffsetsTopic.NAME) == null) {
-                startClients();
-                return;
-            }
-            int number = 0;
-            for (int i = 0; i < 2; i++) {
-                var producer = new SimulatedProducer(this, i);
-                partitions.forEach(producer::use);
-                producers.add(producer);
-                producer.start();
-            }
-            if (operator != null) {
-                return;
-            }
-            for (TopicIdPartition partition : partitions) {
-                var consumer = new SimulatedConsumer(this, number, partition, false);
-                consumers.add(consumer);
-                consumer.start();
-                if (number < 2) {
-                    var committer = new SimulatedCommitter(this, number, partition);
-                    committers.add(committer);
-                    committer.start();
-                }
-                number++;
-            }
-            for (int i = 0; i < scenario.transactors(); i++) {
-                for (int of = 0; of < 2; of++) {
-                    var transactor = new SimulatedTransactor(this, i, of == 0, partitions);
-                    transactors.add(transactor);
-                    transactor.start();
-                }
-            }
-            for (TopicIdPartition partition : scenario.transactors() > 0 ? partitions : List.<TopicIdPartition>of()) {
-                var consumer = new SimulatedConsumer(this, 10 + number++, partition, true);
-                consumers.add(consumer);
-                consumer.start();
-            }
-            for (int i = 0; i < scenario.shareConsumers(); i++) {
-                var consumer = new SimulatedShareConsumer(this, i, partitions);
-                shareConsumers.add(consumer);
-                consumer.start();
-            }
-            for (int i = 0; i < scenario.members(); i++) {
-                var member = new SimulatedMember(this, "team-0", i, random.nextInt(3) == 0, partitions);
-                members.add(member);
-                member.start();
-            }
-            if (lastingFaults != null) {
-                watchClients(new ServiceChecker(this, lastingFaults), partitions);
-            }
-        });
-    }
-
-    private void watchClients(ServiceChecker service, List<TopicIdPartition> partitions) {
-        for (SimulatedProducer producer : producers) {
-            partitions.forEach(it -> service.watch(producer.name(), it, () -> producer.acknowledged(it)));
-        }
-        for (SimulatedConsumer consumer : consumers) {
-            if (consumer.isCommittedOnly()) {
-                service.watch(consumer.name(), consumer::position);
-            } else {
-                service.watch(consumer.name(), consumer.partition(), consumer::position);
-            }
-        }
-        committers.forEach(committer -> service.watch(committer.name(), committer::progress));
-        if (!members.isEmpty()) {
-            service.watch(
-                    "the group",
-                    () -> members.stream().mapToInt(SimulatedMember::commits).sum());
-        }
-        if (!transactors.isEmpty()) {
-            service.watch("the transactional producers", checks.transactions()::reportedEnds);
-        }
-        if (!shareConsumers.isEmpty()) {
-            partitions.forEach(it -> service.watch(
-                    "the share group in " + it.topicPartition(),
-                    () -> checks.shares().confirmedCount(it)));
-        }
-    }
-
-    /// New consumers read each partition from its beginning, at both isolation levels.
-    private void readAgain() {
-        int number = 30;
-        for (TopicIdPartition partition : partitions(checks.metadata().image())) {
-            for (boolean committedOnly : scenario.transactors() > 0 ? List.of(false, true) : List.of(false)) {
-                var consumer = new SimulatedConsumer(this, number++, partition, committedOnly);
-                consumers.add(consumer);
-                consumer.start();
-            }
-        }
-    }
-
-    private static List<TopicIdPartition> partitions(MetadataImage image) {
-        List<TopicIdPartition> all = new ArrayList<>();
-        for (int i = 0; ; i++) {
-            TopicImage topic = image.topics().topic(topic(i));
-            if (topic == null) {
-                return all;
-            }
-            topic.partitions()
-                    .forEach((number, registration) ->
-                            all.add(new TopicIdPartition(topic.id(), new TopicPartition(topic.name(), number))));
-        }
-    }
-
     // ---- whether all is well
 
-    private @Nullable Tiering tiering;
-    private @Nullable Undeletes undeletes;
-    private long committedBefore = -1;
-    private int membersCommittedBefore = -1;
-
     private boolean isWell() {
-        if (producers.isEmpty() || complaint() != null) {
-            return false;
-        }
-        // Groups must still work, not only have worked.
-        long now = committers.stream().mapToLong(SimulatedCommitter::progress).sum();
-        if (committedBefore < 0) {
-            committedBefore = now;
-        }
-        return committers.stream().allMatch(committer -> committer.progress() > 0)
-                && now > committedBefore + 2L * committers.size()
-                && areTogether();
-    }
-
-    /// Whether all members are in one generation and commit.
-    private boolean areTogether() {
-        if (members.isEmpty()) {
-            return true;
-        }
-        int commits = members.stream().mapToInt(SimulatedMember::commits).sum();
-        if (membersCommittedBefore < 0) {
-            membersCommittedBefore = commits;
-        }
-        int generation = members.getFirst().generation();
-        return generation >= 0
-                && members.stream().allMatch(member -> member.generation() == generation)
-                && commits > membersCommittedBefore + 2;
+        return clients.areStarted() && complaint() == null && clients.groupsProgress();
     }
 
     private record Complaint(Class<?> checker, String text) {}
@@ -681,11 +578,11 @@ final class SimulatedCluster {
         if (text != null) {
             return new Complaint(TransactionChecker.class, text);
         }
-        text = clientComplaint();
+        text = clients.complaint();
         if (text != null) {
             return new Complaint(SimulatedCluster.class, text);
         }
-        text = shareConsumers.isEmpty() ? null : shareConsumers.getFirst().complaint();
+        text = clients.shareComplaint();
         if (text != null) {
             return new Complaint(checks.queue() == null ? ShareChecker.class : QueueChecker.class, text);
         }
@@ -733,27 +630,6 @@ final class SimulatedCluster {
                 }
             }
         }
-        for (SimulatedProducer producer : producers) {
-            if (!producer.isDone()) {
-                return producer.waitsFor();
-            }
-        }
-        return null;
-    }
-
-    private @Nullable String clientComplaint() {
-        for (SimulatedConsumer consumer : consumers) {
-            // Also of those who wait for transactions: none may hang.
-            int committed = checks.commits().history(consumer.partition()).size();
-            if (consumer.position() < committed) {
-                return consumer + " is at " + consumer.position() + " of " + committed;
-            }
-        }
-        for (SimulatedTransactor transactor : transactors) {
-            if (!transactor.isDone()) {
-                return transactor + " is not done";
-            }
-        }
-        return admin.isDone() ? null : "the admin has tasks left";
+        return clients.producerComplaint();
     }
 }

@@ -1,11 +1,15 @@
 package io.moldau.sim;
 
 import io.moldau.broker.coordinator.group.OffsetsTopic;
+import io.moldau.broker.coordinator.runtime.KeyHash;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicIdPartition;
+import io.moldau.common.TopicPartition;
 import io.moldau.wire.message.OffsetCommitResponseData;
 import io.moldau.wire.message.OffsetFetchResponseData;
 import io.moldau.wire.protocol.ApiKey;
+import java.util.Map;
+import java.util.TreeMap;
 
 /// Commits ever larger offsets for one partition under a group of its own, and looks now and then what is committed:
 /// never less than what was acknowledged before it asked.
@@ -13,6 +17,11 @@ final class SimulatedCommitter extends SimulatedClient {
 
     private final String group;
     private final TopicIdPartition partition;
+    private final TopicPartition shard;
+
+    /// What was acknowledged when the coordinator had committed so many records.
+    private final TreeMap<Integer, Long> acknowledgedBy = new TreeMap<>(Map.of(0, -1L));
+
     private long next = 1;
     private long acknowledged = -1;
     private long acknowledgements;
@@ -22,6 +31,19 @@ final class SimulatedCommitter extends SimulatedClient {
         super(cluster, "group-" + number, 300 + number);
         this.group = "group-" + number;
         this.partition = partition;
+        this.shard = new TopicPartition(OffsetsTopic.NAME, KeyHash.partitionFor(group, Scenario.GROUP_PARTITIONS));
+        if (cluster.restore() instanceof Restore restore) {
+            RestoredCut cut = restore.cut();
+            cut.original().clients().committerOf(partition).ifPresent(original -> {
+                next = original.next;
+                acknowledged =
+                        original.acknowledgedBy.floorEntry(cut.end(shard)).getValue();
+            });
+        }
+    }
+
+    TopicIdPartition partition() {
+        return partition;
     }
 
     /// How many commits were acknowledged and how many look-ups answered, for the look at progress.
@@ -70,6 +92,7 @@ final class SimulatedCommitter extends SimulatedClient {
                     cluster().log().note(this, "commit", error.toString(), offset, coordinator);
                     if (error == Errors.NONE) {
                         acknowledged = Math.max(acknowledged, offset);
+                        acknowledgedBy.put(cluster().checks().committedIn(shard), acknowledged);
                         acknowledgements++;
                     }
                     again(error);

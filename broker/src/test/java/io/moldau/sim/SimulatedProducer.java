@@ -52,6 +52,10 @@ final class SimulatedProducer extends SimulatedClient {
     private final class Lane {
         private final TopicIdPartition partition;
         private final ArrayDeque<Batch> batches = new ArrayDeque<>();
+
+        /// What the payloads count from: the records of a restored cluster's earlier producer come first.
+        private final int base;
+
         private int next;
         private int acknowledged;
         private int inFlight;
@@ -59,6 +63,7 @@ final class SimulatedProducer extends SimulatedClient {
 
         Lane(TopicIdPartition partition) {
             this.partition = partition;
+            this.base = cluster().checks().commits().history(partition).nextSequence(number);
         }
     }
 
@@ -200,7 +205,7 @@ final class SimulatedProducer extends SimulatedClient {
         topic.partitionData()
                 .add(new PartitionProduceData()
                         .setIndex(lane.partition.partition())
-                        .setRecords(HeapRecords.of(bytes(batch))));
+                        .setRecords(HeapRecords.of(bytes(lane, batch))));
         var request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(PRODUCE_TIMEOUT_MS);
         request.topicData().add(topic);
         send(leader, ApiKey.PRODUCE, produceVersion(lane.partition), request, ProduceResponseData.class)
@@ -222,11 +227,11 @@ final class SimulatedProducer extends SimulatedClient {
                 });
     }
 
-    private ByteBuffer bytes(Batch batch) {
+    private ByteBuffer bytes(Lane lane, Batch batch) {
         var builder = new BatchBuilder().producer(producerId, (short) 0, batch.firstSequence);
         long timestamp = milliseconds() - cluster().scenario().recordAgeMs();
         for (int i = 0; i < batch.count; i++) {
-            int sequence = batch.firstSequence + i;
+            int sequence = lane.base + batch.firstSequence + i;
             byte[] value = Payload.of(number, sequence, padding);
             if (WorkQueues.isIn(cluster().seed())) {
                 builder.appendAt(
@@ -255,7 +260,9 @@ final class SimulatedProducer extends SimulatedClient {
                         baseOffset,
                         batch.firstSequence,
                         batch.count);
-        cluster().checks().acknowledged(lane.partition, leader, number, batch.firstSequence, batch.count, baseOffset);
+        cluster()
+                .checks()
+                .acknowledged(lane.partition, leader, number, lane.base + batch.firstSequence, batch.count, baseOffset);
         pump(lane);
     }
 

@@ -210,10 +210,7 @@ final class SimulatedShareConsumer extends SimulatedClient {
                             .setLastOffset(records.lastOffset())
                             .setAcknowledgeTypes(types.stream().allMatch(it -> it == type) ? List.of(type) : types));
         }
-        checker.settled(sent.id(), sent.settled());
-        if (queue != null) {
-            queue.settled(sent.id(), sent.settled(), sent.rejected());
-        }
+        checker.settled(sent.id(), sent.settled(), sent.rejected());
         var topic = request.topics().stream()
                 .filter(it -> it.topicId().equals(sent.id().topicId()))
                 .findFirst()
@@ -237,10 +234,7 @@ final class SimulatedShareConsumer extends SimulatedClient {
                         .findFirst()
                         .orElseThrow();
                 if (data.acknowledgeErrorCode() == 0 && !it.settled().isEmpty()) {
-                    checker.confirmed(it.id(), it.settled());
-                    if (queue != null) {
-                        queue.confirmed(it.id(), it.settled(), it.rejected());
-                    }
+                    checker.confirmed(it.id(), it.settled(), it.rejected());
                     it.forbidden().or(it.settled());
                     cluster()
                             .log()

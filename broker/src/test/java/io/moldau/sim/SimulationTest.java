@@ -58,7 +58,7 @@ class SimulationTest {
     @Test
     void backupsHoldWithAFaultyStore() throws Exception {
         assertThat(assertHold(Backups.FIRST_SEED, Long.getLong("moldau.seeds", LONG ? 50 : 2)))
-                .contains("cut checked", "backup pruned");
+                .contains("cut checked", "backup pruned", "restored");
     }
 
     @Test

@@ -1,13 +1,16 @@
 package io.moldau.sim;
 
 import io.moldau.common.TopicIdPartition;
+import io.moldau.common.TopicPartition;
 import io.moldau.sim.Records.Kind;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +35,9 @@ final class TransactionChecker {
         private @Nullable Boolean told;
         private @Nullable Boolean ended;
 
+        /// In a restored cluster: a partition whose backup lacks some of its records.
+        private @Nullable TopicIdPartition tornIn;
+
         private Transaction(int number, String id, long metadataOffset) {
             this.number = number;
             this.id = id;
@@ -54,6 +60,7 @@ final class TransactionChecker {
         private final int first;
         private final Set<Integer> transactions = new LinkedHashSet<>();
         private int records;
+        private int last;
         private int marker = -1;
         /// How it ends, once a marker was seen that counts.
         private @Nullable Boolean committed;
@@ -100,6 +107,45 @@ final class TransactionChecker {
 
     private void fail(String message) {
         cluster.fail(message, null);
+    }
+
+    /// Takes over the original's logs up to the cut. A transaction may be committed here only if it was there, and if
+    /// the cut has all its records.
+    void inherit(TransactionChecker original, RestoredCut cut) {
+        boolean keepsOffsets = cut.end(new TopicPartition(SimulatedCluster.topic(0), 0)) > 0;
+        for (Transaction old : original.transactions.values()) {
+            var copy = new Transaction(old.number, old.id, -1);
+            copy.asked = old.ended;
+            copy.offsetAcknowledged = old.offsetAcknowledged && keepsOffsets;
+            old.spans.forEach((id, span) -> {
+                if (span.last >= cut.ends().getOrDefault(id, Integer.MAX_VALUE)) {
+                    copy.tornIn = id;
+                }
+            });
+            transactions.put(copy.number, copy);
+        }
+        cut.ends().forEach((id, end) -> inherit(id, original.log(id), end));
+    }
+
+    private void inherit(TopicIdPartition id, Log original, int end) {
+        Log log = log(id);
+        Map<Span, Span> copies = new IdentityHashMap<>();
+        for (Span old : original.spans.stream().filter(it -> it.first < end).toList()) {
+            var span = new Span(old.producerId, old.first);
+            span.transactions.addAll(old.transactions);
+            span.last = Math.min(old.last, end - 1);
+            copies.put(old, span);
+            log.spans.add(span);
+            if (old.isOpenBelow(end)) {
+                log.open.put(span.producerId, span);
+            } else {
+                span.marker = old.marker;
+                decided(id, span, Objects.requireNonNull(old.committed));
+            }
+        }
+        for (Entry entry : original.entries.subList(0, Math.min(end, original.entries.size()))) {
+            log.entries.add(new Entry(entry.content(), entry.kind(), copies.get(entry.span())));
+        }
     }
 
     // ---- what producers know
@@ -203,6 +249,10 @@ final class TransactionChecker {
         if (committed && !Boolean.TRUE.equals(transaction.asked)) {
             fail(transaction + " is committed for " + where + ", which its producer did not ask for");
         }
+        if (committed && transaction.tornIn != null) {
+            fail(transaction + " is committed for " + where + ", but the cut lacks some of its records in "
+                    + transaction.tornIn.topicPartition());
+        }
     }
 
     /// The least that the next look at the offset of that id may find: -1 for none.
@@ -251,6 +301,7 @@ final class TransactionChecker {
                 log.open.put(found.producerId(), span);
                 log.spans.add(span);
             }
+            span.last = offset;
             data(id, span, found);
         } else {
             Span ends = log.open.remove(found.producerId());

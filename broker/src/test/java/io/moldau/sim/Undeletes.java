@@ -64,7 +64,7 @@ final class Undeletes {
     }
 
     private void act(MetadataImage image) {
-        if (!cluster.admin().isDone()) {
+        if (!cluster.admin().isDone() || image.backups().isRestoring()) {
             return;
         }
         // A quorum recovery can lose a deletion or an undelete.
@@ -81,7 +81,7 @@ final class Undeletes {
         }
         TopicImage topic = image.topics()
                 .topic(SimulatedCluster.topic(random.nextInt(cluster.scenario().topics())));
-        if (!calm && topic != null && cluster.hasClients() && !away.containsKey(topic.name())) {
+        if (!calm && topic != null && cluster.clients().areStarted() && !away.containsKey(topic.name())) {
             away.put(topic.name(), topic);
             cluster.admin().deleteById(topic.id());
         }

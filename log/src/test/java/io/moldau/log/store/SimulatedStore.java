@@ -78,6 +78,11 @@ public final class SimulatedStore implements ObjectStore {
         return copy;
     }
 
+    /// Adds the objects of another store, with their times.
+    public synchronized void putAll(SimulatedStore other) {
+        objects.putAll(other.snapshot().objects);
+    }
+
     public synchronized List<String> keys() {
         return List.copyOf(objects.keySet());
     }
