@@ -103,9 +103,10 @@ final class Backups {
         var store = new BackupStore(snapshot);
         Restore restore = cluster.restore();
         try {
+            String own =
+                    cluster.checks().metadata().image().cluster().incarnation().toString();
             List<CutName> cuts = store.cuts().stream()
-                    .filter(it -> restore == null
-                            || !it.source().equals(restore.cut().name().source()))
+                    .filter(it -> restore == null || it.source().equals(own))
                     .toList();
             for (CutName cut : cuts) {
                 // Old cuts are read again, because a prune may have damaged them.
@@ -175,7 +176,8 @@ final class Backups {
         }
         if (groupsIncludedUntil > dataMissingFrom) {
             cluster.fail(
-                    "cut " + name.timeMs() + " has group offsets that were committed after records which it lacks",
+                    "cut " + name.timeMs() + " has group offsets that were committed after records which it lacks: at "
+                            + groupsIncludedUntil / 1_000 + " and " + dataMissingFrom / 1_000 + " us",
                     null);
         }
         if (cut.getStaleCount() > 0 && !name.isIncomplete()) {

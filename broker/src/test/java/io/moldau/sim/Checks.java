@@ -30,6 +30,7 @@ final class Checks {
     private final GroupChecker groups;
     private final TransactionChecker transactions;
     private final ShareChecker shares;
+    private final Deletions deletions;
     private final @Nullable QueueChecker queue;
     private final Map<Partition, Watched> watched = new IdentityHashMap<>();
 
@@ -47,6 +48,7 @@ final class Checks {
         this.groups = new GroupChecker(cluster);
         this.transactions = new TransactionChecker(cluster);
         this.shares = new ShareChecker(cluster);
+        this.deletions = new Deletions(cluster);
         this.queue = WorkQueues.isIn(cluster.seed()) ? new QueueChecker(cluster) : null;
     }
 
@@ -76,6 +78,10 @@ final class Checks {
         return queue;
     }
 
+    Deletions deletions() {
+        return deletions;
+    }
+
     GroupChecker groups() {
         return groups;
     }
@@ -89,6 +95,7 @@ final class Checks {
             queue.inherit(Objects.requireNonNull(original.queue), cut);
         }
         shares.inherit(original.shares, cut);
+        deletions.inherit(original.deletions, cut);
     }
 
     /// How many records that partition has committed so far.
@@ -130,6 +137,9 @@ final class Checks {
                 var id = new TopicIdPartition(partition.topicId(), partition.topicPartition());
                 it = new Watched(node, id, logs.watch(node, id), new LeaderChecker.Seen());
                 watched.put(partition, it);
+            }
+            if (Deletions.isIn(cluster.seed())) {
+                deletions.look(node, it.id(), partition);
             }
             logs.look(node, it.id(), partition, it.log());
             if (first) {

@@ -24,6 +24,7 @@ final class Clients {
     private final List<SimulatedMember> members = new ArrayList<>();
     private final List<SimulatedTransactor> transactors = new ArrayList<>();
     private final List<SimulatedShareConsumer> shareConsumers = new ArrayList<>();
+    private final List<SimulatedDeleter> deleters = new ArrayList<>();
     private long committedBefore = -1;
     private int membersCommittedBefore = -1;
 
@@ -78,6 +79,9 @@ final class Clients {
         String team = cluster.restore() == null ? "team-0" : "team-1";
         for (int i = 0; i < scenario.members(); i++) {
             start(members, new SimulatedMember(cluster, team, i, random.nextInt(3) == 0, partitions));
+        }
+        if (Deletions.hasRequests(cluster.seed())) {
+            start(deleters, new SimulatedDeleter(cluster, partitions));
         }
         if (cluster.lastingFaults() instanceof LastingFaults faults) {
             watch(new ServiceChecker(cluster, faults), partitions);
@@ -157,6 +161,7 @@ final class Clients {
     void calmDown() {
         producers.forEach(SimulatedProducer::stopMakingRecords);
         members.forEach(SimulatedMember::calmDown);
+        deleters.forEach(SimulatedDeleter::calmDown);
         shareConsumers.forEach(SimulatedShareConsumer::calmDown);
         for (int i = 0; i < transactors.size(); i++) {
             transactors.get(i).calmDown(i % 2 > 0);

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /// What was committed stays, as it was: an acknowledged record is committed, a consumer sees committed records only,
 /// and of each producer every record once and in order.
@@ -63,7 +64,9 @@ final class CommitChecker {
                 int producer = (int) (content >> 32);
                 int sequence = (int) content;
                 int expected = history.nextSequence(producer);
-                if (sequence != expected && !(sequence < expected && mayRestart(id, producer, mirror.epoch(offset)))) {
+                boolean mayRepeat = sequence < expected
+                        && (wasDeleted(id, content) || mayRestart(id, producer, mirror.epoch(offset)));
+                if (sequence != expected && !mayRepeat) {
                     cluster.fail(
                             "record " + sequence + " of producer " + producer + " is committed in "
                                     + id.topicPartition() + " at " + offset + " where " + expected
@@ -73,6 +76,13 @@ final class CommitChecker {
                 history.sequence(producer, sequence);
             }
         }
+    }
+
+    /// A replica that has started at its leader's log start does not know the batches below it, as in Kafka.
+    boolean wasDeleted(TopicIdPartition id, long content) {
+        History history = history(id);
+        long end = Math.min(history.size(), cluster.checks().deletions().highestStart(id));
+        return IntStream.range(0, (int) end).anyMatch(offset -> history.content(offset) == content);
     }
 
     /// A topic that is in the trash at a quorum recovery counts as renamed, and `undelete.md` states that a retry from

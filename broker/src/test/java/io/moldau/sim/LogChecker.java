@@ -31,6 +31,10 @@ final class LogChecker {
         private long forcedUpTo;
         private long mayLackFrom = Long.MAX_VALUE;
         private int loadedUpTo;
+
+        /// The mirror's records below it only stand in for deleted ones.
+        private int localStart;
+
         private @Nullable LeaderEpochHistory epochs;
     }
 
@@ -94,7 +98,10 @@ final class LogChecker {
         int end = (int) view.logEndOffset();
         Tiering tiering = cluster.tiering();
         if (tiering != null) {
-            tiering.released(node, id, mirror, view.localLogStartOffset());
+            tiering.checkLocalStart(node, id, view.localLogStartOffset());
+        }
+        if (tiering != null || Deletions.isIn(cluster.seed())) {
+            released(node, id, mirror, view.localLogStartOffset());
         }
         int kept = Math.min(end, mirror.size());
         if (epochs != seen.epochs) {
@@ -115,6 +122,7 @@ final class LogChecker {
         if (kept < mirror.size()) {
             cut(node, id, seen, kept);
         }
+        seen.localStart = (int) view.localLogStartOffset();
         if (opened) {
             seen.mayLackFrom = Long.MAX_VALUE;
         }
@@ -126,6 +134,29 @@ final class LogChecker {
         }
     }
 
+    /// Puts the committed records in place of those that the replica no longer has.
+    private void released(SimulatedNode node, TopicIdPartition id, ReplicaMirror mirror, long localStart) {
+        History history = cluster.checks().commits().history(id);
+        if (localStart > history.size()) {
+            // Another checker has failed, or the topic is deleted.
+            return;
+        }
+        int same = (int) Math.min(localStart, mirror.size());
+        int compared = same;
+        while (same > 0 && !history.isIn(mirror, same - 1)) {
+            same--;
+        }
+        if (same < compared) {
+            mirror.cut(same);
+        }
+        if (mirror.size() < localStart) {
+            cluster.log().note(node, "started at a later offset", id.topicPartition(), mirror.size(), localStart);
+        }
+        while (mirror.size() < localStart) {
+            mirror.append(history.epoch(mirror.size()), history.content(mirror.size()));
+        }
+    }
+
     private void cut(SimulatedNode node, TopicIdPartition id, Seen seen, int to) {
         ReplicaMirror mirror = seen.mirror;
         cluster.log().note(node, "cut", id.topicPartition(), mirror.size(), to);
@@ -134,7 +165,7 @@ final class LogChecker {
         } else if (!mirror.isTakenAway() && !(to == 0 && mirror.isFirstCopy() && isSetAsideAsOutdated(node, id))) {
             History history = cluster.checks().commits().history(id);
             long end = Math.min(Math.min(mirror.size(), history.size()), seen.mayLackFrom);
-            for (int offset = to; offset < end; offset++) {
+            for (int offset = Math.max(to, seen.localStart); offset < end; offset++) {
                 if (history.isIn(mirror, offset) && !mirror.isLossy()) {
                     cluster.fail(
                             node + " cut " + id.topicPartition() + " to " + to + ", which had the committed record at "

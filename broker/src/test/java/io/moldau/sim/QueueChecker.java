@@ -30,7 +30,8 @@ final class QueueChecker {
     private enum End {
         ACCEPTED,
         DEAD,
-        EXPIRED
+        EXPIRED,
+        DELETED
     }
 
     private record Letter(TopicPartition from, int offset, Cause cause, int deliveries, long copy) {}
@@ -58,7 +59,7 @@ final class QueueChecker {
     private QueueHistory of(TopicIdPartition id) {
         return partitions.computeIfAbsent(
                 id.topicPartition(),
-                _ -> new QueueHistory(cluster.checks().commits().history(id)));
+                _ -> new QueueHistory(id, cluster.checks().commits().history(id)));
     }
 
     /// Takes over the original's records and dead letters up to the cut. The [ShareChecker] adds the acknowledgements.
@@ -135,6 +136,9 @@ final class QueueChecker {
             }
         } else if (!Checks.isInternal(id)) {
             of(id).look(clocks.nowMs());
+            if (!of(id).isHeld) {
+                of(id).heldFrom = cluster.checks().deletions().highestStart(id);
+            }
         }
     }
 
@@ -187,6 +191,7 @@ final class QueueChecker {
     ///
     /// @param earliestMs of the broker's clock between the request and its response
     void responded(TopicIdPartition id, ByteBuffer batches, long earliestMs, long latestMs) {
+        of(id).isHeld = true;
         for (RecordBatch batch : RecordBatches.toList(batches)) {
             for (Record record : batch.records(DecompressionLimits.DEFAULT)) {
                 String fault = fault(of(id), (int) record.offset(), earliestMs, latestMs);
@@ -286,6 +291,10 @@ final class QueueChecker {
             ends.retainAll(Set.of(End.ACCEPTED));
         } else if (records.confirmedRejected.get(offset)) {
             ends.retainAll(letters.contains(Cause.REJECTED) ? Set.of(End.DEAD) : Set.of());
+        }
+        if (offset < Math.max(records.heldFrom, cluster.checks().deletions().requested(records.id()))) {
+            // Its dead letter may have been written before the deletion, and its state not.
+            ends.add(End.DELETED);
         }
         return ends;
     }

@@ -1,5 +1,6 @@
 package io.moldau.sim;
 
+import io.moldau.common.TopicIdPartition;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -30,18 +31,32 @@ final class QueueHistory {
     /// When an acknowledgement first confirmed an offset that was higher than all before.
     private final TreeMap<Integer, Long> confirmedMs = new TreeMap<>();
 
+    /// Whether the group has got a record. Until it has subscribed, retention does not wait for it.
+    boolean isHeld;
+
+    /// The log start by then.
+    long heldFrom;
+
+    private final TopicIdPartition id;
     private final History history;
     private final Map<Position, Long> timestamps = new HashMap<>();
     private final List<Long> committedMs = new ArrayList<>();
     private final Map<Integer, List<Cause>> letters = new HashMap<>();
 
-    QueueHistory(History history) {
+    QueueHistory(TopicIdPartition id, History history) {
+        this.id = id;
         this.history = history;
+    }
+
+    TopicIdPartition id() {
+        return id;
     }
 
     /// Takes over the times of the records that a backup has kept.
     void inherit(QueueHistory original) {
         timestamps.putAll(original.timestamps);
+        isHeld = original.isHeld;
+        heldFrom = Math.min(original.heldFrom, size());
         committedMs.addAll(original.committedMs.subList(0, Math.min(size(), original.committedMs.size())));
     }
 

@@ -107,7 +107,7 @@ final class Restore {
             open = true;
             cluster.log().note(null, "restored", cut.name().path());
             // The cut lacks a topic that was in the trash, or not created yet.
-            cluster.createTopics();
+            cluster.createMissingTopics();
             cluster.clients().start();
         }
         if ((calm || random.nextInt(20) == 0) && cluster.admin().isDone()) {

@@ -106,7 +106,7 @@ record Scenario(
     /// Whether the cluster has what the seed's features need.
     private boolean suits(long seed) {
         return (!Rebalancing.isIn(seed) || brokers >= Rebalancing.BROKERS)
-                && (!Tiering.isIn(seed) || segmentBytes <= 10_000)
+                && (!(Tiering.isIn(seed) || Deletions.isIn(seed)) || segmentBytes <= 10_000)
                 && (!WorkQueues.isIn(seed) || (shareConsumers > 0 && (!WorkQueues.filters(seed) || transactors == 0)));
     }
 
@@ -268,6 +268,9 @@ record Scenario(
                 .indexIntervalBytes(512);
         if (isInternal(topic) || recordAgeMs() > 0) {
             log.retentionMs(-1);
+        }
+        if (Deletions.hasRetention(seed, topic)) {
+            log.retentionBytes(seed % 4 * segmentBytes);
         }
         if (WorkQueues.isIn(seed) && topic.equals(ShareStateTopic.NAME)) {
             log.segmentBytes(WorkQueues.STATE_SEGMENT_BYTES).segmentMs(WorkQueues.STATE_SEGMENT_MS);

@@ -13,6 +13,7 @@ enum SeedFamily {
     UNDELETES(Undeletes.FIRST_SEED, 10_000),
     BACKUPS(Backups.FIRST_SEED, 10_000),
     WORK_QUEUES(WorkQueues.FIRST_SEED, 10_000),
+    DELETIONS(Deletions.FIRST_SEED, 10_000),
     REBALANCING(Rebalancing.FIRST_SEED, 100_000),
     SQUEEZE(Squeeze.FIRST_SEED, 100_000),
     TIERING(Tiering.FIRST_SEED, 10_000),
@@ -100,6 +101,9 @@ enum SeedFamily {
                     drawn.add(feature);
                 }
             }
+        }
+        if (!hasOperator && random.nextInt(3) == 0) {
+            drawn.add(DELETIONS);
         }
         return drawn;
     }

@@ -18,7 +18,17 @@ class SeedFamilyTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"UNDELETES", "BACKUPS", "WORK_QUEUES", "REBALANCING", "SQUEEZE", "TIERING", "LOST_QUORUM"})
+    @EnumSource(
+            names = {
+                "UNDELETES",
+                "BACKUPS",
+                "WORK_QUEUES",
+                "DELETIONS",
+                "REBALANCING",
+                "SQUEEZE",
+                "TIERING",
+                "LOST_QUORUM"
+            })
     void theCombinedSeedsOfTheLongFormPairEachFeatureWithEveryOther(SeedFamily feature) {
         long first = SeedFamily.COMBINED.firstSeed();
         assertThat(LongStream.range(first, first + 200)

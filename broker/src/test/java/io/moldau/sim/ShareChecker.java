@@ -67,7 +67,9 @@ final class ShareChecker {
         String what = member + " was given " + id.topicPartition() + " at " + offset;
         if (offset >= history.size() || history.content(offset) != record.content()) {
             cluster.fail(what + ", which is not committed", null);
-        } else if (forbidden.get(offset)) {
+        } else if (forbidden.get(offset)
+                && offset >= cluster.checks().deletions().highestStart(id)) {
+            // The acknowledgement of a deleted record is not stored, and a new leader may not have deleted it yet.
             cluster.fail(what + " after its acknowledgement was confirmed", null);
         } else if (deliveries < 1
                 || deliveries > (WorkQueues.isIn(cluster.seed()) ? WorkQueues.DELIVERY_LIMIT : DELIVERY_LIMIT)) {
@@ -98,8 +100,9 @@ final class ShareChecker {
     void inherit(ShareChecker original, RestoredCut cut) {
         int stateEnd = cut.end(STATE);
         for (Settlement it : original.settlements) {
-            if (it.stateEnd() < stateEnd || (it.isConfirmed() && it.stateEnd() == stateEnd)) {
-                BitSet inCut = it.offsets().get(0, cut.ends().getOrDefault(it.id(), 0));
+            boolean isInState = it.stateEnd() < stateEnd || (it.isConfirmed() && it.stateEnd() == stateEnd);
+            if (isInState && cut.ends().get(it.id()) instanceof Integer end) {
+                BitSet inCut = it.offsets().get(0, end);
                 add(new Settlement(it.id(), inCut, it.rejected(), it.isConfirmed(), 0));
             }
         }
@@ -118,7 +121,10 @@ final class ShareChecker {
         }
         History history = cluster.checks().commits().history(id);
         BitSet settled = of(id).settled;
-        for (int offset = settled.nextClearBit(0); offset < history.size(); offset = settled.nextClearBit(offset + 1)) {
+        int start = (int) cluster.checks().deletions().highestStart(id);
+        for (int offset = settled.nextClearBit(start);
+                offset < history.size();
+                offset = settled.nextClearBit(offset + 1)) {
             // Markers have a negative content.
             if (history.content(offset) >= 0) {
                 return "the share group has not settled " + id.topicPartition() + " at " + offset;

@@ -541,23 +541,25 @@ final class SimulatedCluster {
     }
 
     void createTopics() {
-        scheduler.after(1_500_000_000, admin, "create topics", () -> {
-            if (scenario.shareConsumers() > 0) {
-                admin.readFromTheBeginning(SimulatedShareConsumer.GROUP);
-            }
-            if (WorkQueues.isIn(seed)) {
-                admin.create(WorkQueues.LETTERS, 1);
-                WorkQueues.groupSettings(seed)
-                        .forEach((key, value) -> admin.setOfGroup(SimulatedShareConsumer.GROUP, key, value));
-            }
-            admin.create(OffsetsTopic.NAME, Scenario.GROUP_PARTITIONS);
-            if (scenario.transactors() > 0) {
-                admin.create(TransactionsTopic.NAME, Scenario.TRANSACTION_PARTITIONS);
-            }
-            for (int i = 0; i < scenario.topics(); i++) {
-                admin.create(topic(i), scenario.partitions());
-            }
-        });
+        scheduler.after(1_500_000_000, admin, "create topics", this::createMissingTopics);
+    }
+
+    void createMissingTopics() {
+        if (scenario.shareConsumers() > 0) {
+            admin.readFromTheBeginning(SimulatedShareConsumer.GROUP);
+        }
+        if (WorkQueues.isIn(seed)) {
+            admin.create(WorkQueues.LETTERS, 1);
+            WorkQueues.groupSettings(seed)
+                    .forEach((key, value) -> admin.setOfGroup(SimulatedShareConsumer.GROUP, key, value));
+        }
+        admin.create(OffsetsTopic.NAME, Scenario.GROUP_PARTITIONS);
+        if (scenario.transactors() > 0) {
+            admin.create(TransactionsTopic.NAME, Scenario.TRANSACTION_PARTITIONS);
+        }
+        for (int i = 0; i < scenario.topics(); i++) {
+            admin.create(topic(i), scenario.partitions());
+        }
     }
 
     // ---- whether all is well

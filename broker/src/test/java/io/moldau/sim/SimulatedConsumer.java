@@ -9,6 +9,10 @@ import io.moldau.wire.message.FetchRequestData.FetchTopic;
 import io.moldau.wire.message.FetchResponseData;
 import io.moldau.wire.message.FetchResponseData.AbortedTransaction;
 import io.moldau.wire.message.FetchResponseData.PartitionData;
+import io.moldau.wire.message.ListOffsetsRequestData;
+import io.moldau.wire.message.ListOffsetsRequestData.ListOffsetsPartition;
+import io.moldau.wire.message.ListOffsetsRequestData.ListOffsetsTopic;
+import io.moldau.wire.message.ListOffsetsResponseData;
 import io.moldau.wire.protocol.ApiKey;
 import io.moldau.wire.protocol.BufferRecords;
 import java.nio.ByteBuffer;
@@ -22,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads one partition from its beginning, from whoever leads it, for ever.
 final class SimulatedConsumer extends SimulatedClient {
+
+    private static final long EARLIEST = -2;
 
     private final TopicIdPartition partition;
     private final boolean committedOnly;
@@ -83,9 +89,45 @@ final class SimulatedConsumer extends SimulatedClient {
                     Errors error = Errors.forCode(data.errorCode());
                     if (error == Errors.NONE) {
                         received(registration, data);
+                    } else if (error == Errors.OFFSET_OUT_OF_RANGE && position < highestStart()) {
+                        resetToEarliest(registration);
                     } else {
                         failed(error, registration);
                     }
+                });
+    }
+
+    private long highestStart() {
+        return cluster().checks().deletions().highestStart(partition);
+    }
+
+    /// As `auto.offset.reset=earliest`, but never backwards.
+    private void resetToEarliest(PartitionRegistration registration) {
+        var topic = new ListOffsetsTopic().setName(partition.topic());
+        topic.partitions()
+                .add(new ListOffsetsPartition()
+                        .setPartitionIndex(partition.partition())
+                        .setCurrentLeaderEpoch(registration.leaderEpoch())
+                        .setTimestamp(EARLIEST));
+        var request = new ListOffsetsRequestData().setReplicaId(-1);
+        request.topics().add(topic);
+        var _ = send(registration.leader(), ApiKey.LIST_OFFSETS, 7, request, ListOffsetsResponseData.class)
+                .whenComplete((response, failure) -> {
+                    if (response == null) {
+                        failed(error(failure), null);
+                        return;
+                    }
+                    var found = response.topics().getFirst().partitions().getFirst();
+                    if (found.errorCode() != 0) {
+                        failed(Errors.forCode(found.errorCode()), registration);
+                        return;
+                    }
+                    if (found.offset() > highestStart()) {
+                        cluster().fail(this + " is reset to " + found.offset() + ", beyond every log start", null);
+                    }
+                    cluster().log().note(this, "reset", partition.topicPartition(), position, found.offset());
+                    position = Math.max(position, found.offset());
+                    later(random().nextInt(30), "fetch", this::fetch);
                 });
     }
 

@@ -82,6 +82,9 @@ final class SimulatedSettings extends BrokerSettings {
         if (Tiering.isIn(seed)) {
             all.putAll(Tiering.nodeSettings());
         }
+        if (Deletions.isIn(seed)) {
+            all.put("log.retention.check.interval.ms", Integer.toString(Deletions.RETENTION_CHECK_MS));
+        }
         return NodeConfig.fromProperties(all);
     }
 

@@ -98,6 +98,12 @@ class SimulationTest {
     }
 
     @Test
+    void deletedRecordsStayDeletedAndOthersStay() throws Exception {
+        assertThat(assertHold(Deletions.FIRST_SEED, Long.getLong("moldau.seeds", LONG ? 100 : 3)))
+                .contains("records deleted", "retention");
+    }
+
+    @Test
     void undeletedTopicsLoseNothing() throws Exception {
         assertThat(assertHold(Undeletes.FIRST_SEED, Long.getLong("moldau.seeds", LONG ? 100 : 2)))
                 .contains("undeleted");

@@ -36,6 +36,7 @@ final class Tiering {
     private final SplittableRandom random;
     private final SimulatedStore store;
     private final Map<String, Set<String>> referenced = new TreeMap<>();
+    private final Map<String, Long> pieceEnds = new HashMap<>();
     /// Of any quorum. Recovered metadata can have an older pointer than the logs were deleted under.
     private final Map<Place, Long> highestEnds = new HashMap<>();
 
@@ -140,12 +141,13 @@ final class Tiering {
                 .topics()
                 .forEach((id, pointers) -> pointers.forEach((number, tier) -> {
                     highestEnds.merge(new Place(id, number), tier.endOffset(), Math::max);
-                    // Its leader may delete the earlier manifests, but no piece.
+                    // Its leader may delete the earlier manifests, and only pieces below its log start.
                     referenced
                             .getOrDefault(TierNames.partition(old.tiers().storeId(), id, number), new HashSet<>())
-                            .removeIf(key -> key.endsWith(".manifest")
-                                    && predatesRecovery(key)
-                                    && generationOf(key) < tier.generation());
+                            .removeIf(key -> predatesRecovery(key)
+                                    && (key.endsWith(".manifest")
+                                            ? generationOf(key) < tier.generation()
+                                            : pieceEnds.getOrDefault(key, Long.MAX_VALUE) <= tier.startOffset()));
                 }));
     }
 
@@ -182,17 +184,21 @@ final class Tiering {
         try {
             TierManifest.of(store.snapshot(), prefix, tier)
                     .pieces()
-                    .forEach(piece -> keys.addAll(Pieces.keys(prefix + piece.name())));
+                    .forEach(piece -> Pieces.keys(prefix + piece.name()).forEach(key -> {
+                        keys.add(key);
+                        pieceEnds.put(key, piece.endOffset());
+                    }));
         } catch (StoreException e) {
             cluster.fail("a committed manifest is unreadable", e);
         }
         return keys;
     }
 
-    /// Puts the committed records in place of those that the replica no longer has.
-    void released(SimulatedNode node, TopicIdPartition id, ReplicaMirror mirror, long localStart) {
+    /// A replica lacks only records that the tier has, or that were deleted.
+    void checkLocalStart(SimulatedNode node, TopicIdPartition id, long localStart) {
         MetadataImage image = cluster.checks().metadata().image();
-        if (localStart == 0 || image.topics().topic(id.topicId()) == null) {
+        if (localStart <= cluster.checks().deletions().highestStart(id)
+                || image.topics().topic(id.topicId()) == null) {
             return;
         }
         TierPointer tier = image.tiers().pointers(id.topicId()).getOrDefault(id.partition(), TierPointer.NONE);
@@ -205,21 +211,6 @@ final class Tiering {
                     node + " begins " + id.topicPartition() + " at " + localStart + ", beyond " + tier + " or the "
                             + history.size() + " committed records",
                     null);
-            return;
-        }
-        int same = (int) Math.min(localStart, mirror.size());
-        int compared = same;
-        while (same > 0 && !history.isIn(mirror, same - 1)) {
-            same--;
-        }
-        if (same < compared) {
-            mirror.cut(same);
-        }
-        if (mirror.size() < localStart) {
-            cluster.log().note(node, "started at the tier", id.topicPartition(), mirror.size(), localStart);
-        }
-        while (mirror.size() < localStart) {
-            mirror.append(history.epoch(mirror.size()), history.content(mirror.size()));
         }
     }
 

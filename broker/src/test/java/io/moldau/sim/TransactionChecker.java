@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// A transaction is all or nothing, and what its producer said. Of each partition it takes what is committed there:
@@ -83,6 +84,10 @@ final class TransactionChecker {
         private final List<Entry> entries = new ArrayList<>();
         private final Map<Long, Span> open = new HashMap<>();
         private final List<Span> spans = new ArrayList<>();
+
+        boolean isRecordOf(Span span, long offset) {
+            return offset < entries.size() && entries.get((int) offset).span() == span;
+        }
     }
 
     private record Place(TopicIdPartition partition, long offset, int leaderEpoch) {}
@@ -332,7 +337,10 @@ final class TransactionChecker {
         if (found.index() >= 0) {
             if (found.index() != span.records
                     && !(found.index() < span.records
-                            && cluster.checks().commits().mayRestart(id, found.producerId(), found.leaderEpoch()))) {
+                            && (cluster.checks().commits().wasDeleted(id, found.content())
+                                    || cluster.checks()
+                                            .commits()
+                                            .mayRestart(id, found.producerId(), found.leaderEpoch())))) {
                 fail("record " + found.index() + " of " + transaction + " is in " + where + " where " + span.records
                         + " should be");
             }
@@ -370,9 +378,21 @@ final class TransactionChecker {
             ReplicaMirror loaded,
             int loadedUpTo) {
         long expected = highWatermark;
+        long deleted = cluster.checks().deletions().highestStart(id);
         for (Span span : log(id).spans) {
             if (!span.isOpenBelow(highWatermark)) {
                 continue;
+            }
+            if (span.first < deleted && lastStable > span.first) {
+                // A replica that has started at the leader's log start knows only the records from there on.
+                if (lastStable <= deleted) {
+                    expected = Math.min(expected, lastStable);
+                    continue;
+                }
+                if (lastStable <= firstRecord(id, span, deleted)) {
+                    expected = log(id).isRecordOf(span, lastStable) ? Math.min(expected, lastStable) : expected;
+                    continue;
+                }
             }
             // A replica can start at the tier's end, which no transaction crosses before its marker is committed.
             boolean beginsInTier = cluster.tiering() != null && span.first < logStart && span.marker >= 0;
@@ -386,6 +406,14 @@ final class TransactionChecker {
             fail("the last stable offset of " + id.topicPartition() + " at " + leader + " is " + lastStable
                     + " and not " + expected + "; the high watermark is " + highWatermark);
         }
+    }
+
+    /// The span's first record from that offset on, or any later offset if it has none.
+    private long firstRecord(TopicIdPartition id, Span span, long from) {
+        return LongStream.rangeClosed(from, span.last)
+                .filter(offset -> log(id).isRecordOf(span, offset))
+                .findFirst()
+                .orElse(Long.MAX_VALUE);
     }
 
     private boolean isEndedIn(ReplicaMirror loaded, int loadedUpTo, TopicIdPartition id, Span span) {
