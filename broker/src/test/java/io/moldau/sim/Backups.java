@@ -77,7 +77,7 @@ final class Backups {
         round();
     }
 
-    /// A complete cut from any time of the run, null if there was none.
+    /// A cut from any time of the run, null if there was none.
     @Nullable
     RestoredCut toRestore() {
         return toRestore;
@@ -114,8 +114,9 @@ final class Backups {
                 if (checked.add(cut)) {
                     cluster.log().note(null, "cut checked", "");
                 }
-                if (!cut.isIncomplete() && choice.nextInt(++candidates) == 0) {
-                    toRestore = RestoredCut.of(cluster, snapshot, cut, store.read(cut));
+                if (choice.nextInt(++candidates) == 0) {
+                    RestoredCut stored = RestoredCut.of(cluster, snapshot, cut);
+                    toRestore = choice.nextBoolean() ? stored : stored.withStalePartitions(choice);
                 }
             }
             // A cut that the metadata does not list is recognized by its time.

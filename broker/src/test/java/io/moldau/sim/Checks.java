@@ -89,7 +89,12 @@ final class Checks {
     /// What the original had committed up to the cut counts as committed here.
     void inherit(RestoredCut cut) {
         Checks original = cut.original().checks();
-        cut.ends().forEach((id, end) -> commits.inherit(id, original.commits.history(id), end));
+        cut.ends()
+                .forEach((id, end) -> commits.inherit(
+                        id,
+                        original.commits.history(id),
+                        end,
+                        isInternal(id) && !cut.stale().isEmpty()));
         transactions.inherit(original.transactions, cut);
         if (queue != null) {
             queue.inherit(Objects.requireNonNull(original.queue), cut);

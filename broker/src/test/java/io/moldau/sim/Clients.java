@@ -80,7 +80,7 @@ final class Clients {
         for (int i = 0; i < scenario.members(); i++) {
             start(members, new SimulatedMember(cluster, team, i, random.nextInt(3) == 0, partitions));
         }
-        if (Deletions.hasRequests(cluster.seed())) {
+        if (Deletions.isIn(cluster.seed())) {
             start(deleters, new SimulatedDeleter(cluster, partitions));
         }
         if (cluster.lastingFaults() instanceof LastingFaults faults) {

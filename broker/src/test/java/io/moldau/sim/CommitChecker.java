@@ -29,14 +29,14 @@ final class CommitChecker {
     }
 
     /// The partition begins with the original's records below `end`. Every leader must have them.
-    void inherit(TopicIdPartition id, History original, int end) {
+    void inherit(TopicIdPartition id, History original, int end, boolean mayBeRewritten) {
         if (end > original.size()) {
             cluster.fail("the cut has " + id.topicPartition() + " up to " + end + ", beyond what was committed", null);
             return;
         }
         History history = history(id);
         for (int offset = 0; offset < end; offset++) {
-            long content = original.content(offset);
+            long content = mayBeRewritten ? History.UNKNOWN : original.content(offset);
             history.append(original.epoch(offset), content, -1);
             if (content >= 0 && !Checks.isInternal(id)) {
                 history.sequence((int) (content >> 32), (int) content);

@@ -2,6 +2,7 @@ package io.moldau.sim;
 
 import io.moldau.broker.replica.Partition;
 import io.moldau.common.TopicIdPartition;
+import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.partition.PartitionRegistration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -68,8 +69,13 @@ final class Deletions {
 
     void acknowledged(TopicIdPartition id, long offset) {
         cluster.log().note(null, "records deleted", id.topicPartition(), offset);
-        if (cluster.checks().metadata().image().topics().partition(id.topicId(), id.partition())
-                instanceof PartitionRegistration now) {
+        MetadataImage image = cluster.checks().metadata().image();
+        // A tiered log's start is in the metadata, and `tiered-storage.md` states that a recovery can lose it.
+        boolean mayBeLost = Tiering.isIn(cluster.seed())
+                && LostQuorum.isIn(cluster.seed())
+                && cluster.restore() == null
+                && (image.history().recovery().isNone() || image.isRecoveryUnfinished());
+        if (!mayBeLost && image.topics().partition(id.topicId(), id.partition()) instanceof PartitionRegistration now) {
             int end = cluster.checks().commits().history(id).size();
             of(id).acknowledged.add(new Acknowledged(offset, now.leaderEpoch(), end));
         }

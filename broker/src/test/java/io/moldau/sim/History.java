@@ -7,6 +7,9 @@ import java.util.Map;
 /// The records of one partition that some leader has called committed, which must never change again.
 final class History {
 
+    /// The content of a coordinator's record that a restore may have rewritten.
+    static final long UNKNOWN = -1;
+
     private int[] epochs = new int[64];
     private int[] committedIn = new int[64];
     private long[] contents = new long[64];
@@ -28,7 +31,7 @@ final class History {
     /// Whether the replica has this very record: the same content in another epoch is another one.
     boolean isIn(ReplicaMirror mirror, int offset) {
         return offset < mirror.size()
-                && mirror.content(offset) == contents[offset]
+                && (mirror.content(offset) == contents[offset] || contents[offset] == UNKNOWN)
                 && mirror.epoch(offset) == epochs[offset];
     }
 

@@ -65,14 +65,22 @@ final class QueueChecker {
     /// Takes over the original's records and dead letters up to the cut. The [ShareChecker] adds the acknowledgements.
     void inherit(QueueChecker original, RestoredCut cut) {
         clocks.inherit(original.clocks);
-        cut.ends().keySet().stream()
-                .filter(id -> !Checks.isInternal(id))
-                .forEach(id -> of(id).inherit(original.of(id)));
+        cut.starts().forEach((id, start) -> {
+            if (!Checks.isInternal(id)) {
+                of(id).inherit(original.of(id), start);
+            }
+        });
         cut.ends().forEach((id, end) -> {
-            for (; id.topic().equals(WorkQueues.LETTERS) && committedLetters < end; committedLetters++) {
-                int epoch = cluster.checks().commits().history(id).epoch(committedLetters);
-                Letter letter =
-                        Objects.requireNonNull(original.writtenLetters.get(new Position(committedLetters, epoch)));
+            if (!id.topic().equals(WorkQueues.LETTERS)) {
+                return;
+            }
+            committedLetters = end;
+            History letters = original.cluster.checks().commits().history(id);
+            // A stale partition lacks letters that the group's state counts on.
+            int counted = cut.isStale(WorkQueues.LETTERS) ? letters.size() : end;
+            for (int offset = 0; offset < counted; offset++) {
+                Letter letter = Objects.requireNonNull(
+                        original.writtenLetters.get(new Position(offset, letters.epoch(offset))));
                 // The partitions of a cut end at slightly different times.
                 if (letter.offset() < cut.end(letter.from())) {
                     Objects.requireNonNull(partitions.get(letter.from())).addLetter(letter.offset(), letter.cause());
@@ -342,6 +350,11 @@ final class QueueChecker {
                 return what + " has ended twice without any fault; it has the dead letters " + letters;
             }
             recordsByEnds.merge(ends, 1L, Long::sum);
+        }
+        if (cluster.restore() instanceof Restore restore
+                && restore.cut().stale().contains(id.topicPartition())) {
+            // The counts include records that the cut lacks.
+            return null;
         }
         return isCounted(recordsByEnds, Set.of(End.DEAD), figures.dead())
                         && isCounted(recordsByEnds, Set.of(End.EXPIRED), figures.expired())

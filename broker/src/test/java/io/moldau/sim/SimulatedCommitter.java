@@ -36,8 +36,9 @@ final class SimulatedCommitter extends SimulatedClient {
             RestoredCut cut = restore.cut();
             cut.original().clients().committerOf(partition).ifPresent(original -> {
                 next = original.next;
-                acknowledged =
-                        original.acknowledgedBy.floorEntry(cut.end(shard)).getValue();
+                acknowledged = cut.lowered(
+                        partition.topicPartition(),
+                        original.acknowledgedBy.floorEntry(cut.end(shard)).getValue());
             });
         }
     }

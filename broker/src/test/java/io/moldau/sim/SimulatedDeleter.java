@@ -2,6 +2,7 @@ package io.moldau.sim;
 
 import io.moldau.common.Errors;
 import io.moldau.common.TopicIdPartition;
+import io.moldau.common.hazard.Hazard;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.wire.message.DeleteRecordsRequestData;
 import io.moldau.wire.message.DeleteRecordsRequestData.DeleteRecordsPartition;
@@ -29,7 +30,7 @@ final class SimulatedDeleter extends SimulatedClient {
 
     @Override
     void start() {
-        later(random().nextInt(2 * meanPauseMs), "delete records", this::delete);
+        later(random().nextInt(calm ? 200 : 2 * meanPauseMs), "delete records", this::delete);
     }
 
     void calmDown() {
@@ -37,7 +38,9 @@ final class SimulatedDeleter extends SimulatedClient {
     }
 
     private void delete() {
-        if (calm) {
+        boolean givesUp = calm && isTierStalledByRecovery();
+        if (!givesUp && (calm || !Deletions.hasRequests(cluster().seed()))) {
+            start();
             return;
         }
         TopicIdPartition id = partitions.get(random().nextInt(partitions.size()));
@@ -48,8 +51,9 @@ final class SimulatedDeleter extends SimulatedClient {
             return;
         }
         long end = cluster().checks().commits().history(id).size();
-        long offset =
-                random().nextInt(3) == 0 ? end : random().nextLong(Math.min(deletions.requested(id), end), end + 1);
+        long offset = givesUp
+                ? deletions.highestStart(id)
+                : random().nextInt(3) == 0 ? end : random().nextLong(Math.min(deletions.requested(id), end), end + 1);
         deletions.requested(id, offset);
         var topic = new DeleteRecordsTopic().setName(id.topic());
         topic.partitions()
@@ -74,6 +78,15 @@ final class SimulatedDeleter extends SimulatedClient {
                     }
                     start();
                 });
+    }
+
+    /// Recovered metadata can lack a deletion whose records are gone. The hazard then asks for DeleteRecords.
+    private boolean isTierStalledByRecovery() {
+        return !cluster().checks().metadata().image().history().recovery().isNone()
+                && cluster().nodes().stream()
+                        .map(SimulatedNode::process)
+                        .anyMatch(
+                                process -> process != null && process.hazards().count(Hazard.TIER_STALLED) > 0);
     }
 
     private void failed(TopicIdPartition id, long offset, Errors error) {

@@ -1,5 +1,6 @@
 package io.moldau.sim;
 
+import io.moldau.broker.coordinator.transaction.TransactionsTopic;
 import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
 import io.moldau.sim.Records.Kind;
@@ -38,6 +39,9 @@ final class TransactionChecker {
 
         /// In a restored cluster: a partition whose backup lacks some of its records.
         private @Nullable TopicIdPartition tornIn;
+
+        /// In a restored cluster: a stale partition of the cut may end it in another way than the others do.
+        private boolean mayTear;
 
         private Transaction(int number, String id, long metadataOffset) {
             this.number = number;
@@ -106,6 +110,9 @@ final class TransactionChecker {
 
     private int reportedEnds;
 
+    /// What a restore has made of all higher offsets.
+    private long loweredOffset = Long.MAX_VALUE;
+
     TransactionChecker(SimulatedCluster cluster) {
         this.cluster = cluster;
     }
@@ -117,16 +124,22 @@ final class TransactionChecker {
     /// Takes over the original's logs up to the cut. A transaction may be committed here only if it was there, and if
     /// the cut has all its records.
     void inherit(TransactionChecker original, RestoredCut cut) {
-        boolean keepsOffsets = cut.end(new TopicPartition(SimulatedCluster.topic(0), 0)) > 0;
+        var ofOffsets = new TopicPartition(SimulatedCluster.topic(0), 0);
+        boolean keepsOffsets = cut.end(ofOffsets) > 0;
+        loweredOffset = cut.lowered(ofOffsets, Long.MAX_VALUE);
         for (Transaction old : original.transactions.values()) {
             var copy = new Transaction(old.number, old.id, -1);
             copy.asked = old.ended;
-            copy.offsetAcknowledged = old.offsetAcknowledged && keepsOffsets;
             old.spans.forEach((id, span) -> {
                 if (span.last >= cut.ends().getOrDefault(id, Integer.MAX_VALUE)) {
                     copy.tornIn = id;
                 }
+                boolean isUnfinished =
+                        span.marker < 0 || span.marker >= cut.ends().getOrDefault(id, 0);
+                copy.mayTear |= isUnfinished
+                        && (cut.stale().contains(id.topicPartition()) || cut.isStale(TransactionsTopic.NAME));
             });
+            copy.offsetAcknowledged = old.offsetAcknowledged && keepsOffsets && !copy.mayTear;
             transactions.put(copy.number, copy);
         }
         cut.ends().forEach((id, end) -> inherit(id, original.log(id), end));
@@ -245,7 +258,7 @@ final class TransactionChecker {
             if (committed && transaction.offsetAcknowledged) {
                 offsets.merge(transaction.id, transaction.number, Math::max);
             }
-        } else if (transaction.ended != committed) {
+        } else if (transaction.ended != committed && !transaction.mayTear) {
             fail(transaction + " is " + (committed ? "committed" : "aborted") + " for " + where
                     + " and not so elsewhere; its producer asked "
                     + (transaction.asked == null ? "nothing" : transaction.asked ? "to commit" : "to abort")
@@ -254,7 +267,7 @@ final class TransactionChecker {
         if (committed && !Boolean.TRUE.equals(transaction.asked)) {
             fail(transaction + " is committed for " + where + ", which its producer did not ask for");
         }
-        if (committed && transaction.tornIn != null) {
+        if (committed && transaction.tornIn != null && !transaction.mayTear) {
             fail(transaction + " is committed for " + where + ", but the cut lacks some of its records in "
                     + transaction.tornIn.topicPartition());
         }
@@ -267,6 +280,9 @@ final class TransactionChecker {
 
     /// The producer of that id found this offset committed, which the transaction of that number had sent.
     void foundOffset(String id, long found, int least) {
+        if (found == loweredOffset) {
+            return;
+        }
         Transaction transaction = transactions.get((int) found);
         if (found < least || found >= 0 && (transaction == null || !transaction.id.equals(id))) {
             fail("the offset of " + id + " is " + found + " and not of transaction " + least + " or later");
