@@ -190,7 +190,9 @@ final class Backups {
     private void checkOffsets(TopicPartition partition, SavedChain chain, List<RecordBatch> batches) {
         long next = chain.getStartOffset();
         for (RecordBatch batch : batches) {
-            boolean gap = batch.baseOffset() > next && !partition.topic().startsWith("__");
+            boolean gap = batch.baseOffset() > next
+                    && !Scenario.isInternal(partition.topic())
+                    && !Compaction.applies(cluster.seed(), partition.topic());
             if (gap || (batch.baseOffset() < next && next > chain.getStartOffset())) {
                 cluster.fail(
                         "the backup of " + partition + " goes from offset " + next + " to " + batch.baseOffset(), null);

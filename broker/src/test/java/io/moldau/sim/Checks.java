@@ -31,6 +31,7 @@ final class Checks {
     private final TransactionChecker transactions;
     private final ShareChecker shares;
     private final Deletions deletions;
+    private final TableChecker tables;
     private final @Nullable QueueChecker queue;
     private final Map<Partition, Watched> watched = new IdentityHashMap<>();
 
@@ -49,6 +50,7 @@ final class Checks {
         this.transactions = new TransactionChecker(cluster);
         this.shares = new ShareChecker(cluster);
         this.deletions = new Deletions(cluster);
+        this.tables = new TableChecker(cluster);
         this.queue = WorkQueues.isIn(cluster.seed()) ? new QueueChecker(cluster) : null;
     }
 
@@ -80,6 +82,10 @@ final class Checks {
 
     Deletions deletions() {
         return deletions;
+    }
+
+    TableChecker tables() {
+        return tables;
     }
 
     GroupChecker groups() {
@@ -155,6 +161,7 @@ final class Checks {
             }
             leaders.look(node, it.id(), partition, it.leader());
             reassignments.look(node, it.id(), partition);
+            tables.look(node, it.id(), partition);
             if (queue != null) {
                 queue.look(broker, it.id());
             }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /// What was committed stays, as it was: an acknowledged record is committed, a consumer sees committed records only,
 /// and of each producer every record once and in order.
@@ -135,7 +136,8 @@ final class CommitChecker {
 
     void consumed(TopicIdPartition id, long expected, long offset, long content) {
         History history = history(id);
-        if (offset != expected) {
+        TableChecker tables = cluster.checks().tables();
+        if (offset < expected || !LongStream.range(expected, offset).allMatch(it -> tables.isRemovable(id, it))) {
             cluster.fail("a consumer of " + id.topicPartition() + " at " + expected + " was given " + offset, null);
         } else if (offset >= history.size() || history.content((int) offset) != content) {
             cluster.fail(

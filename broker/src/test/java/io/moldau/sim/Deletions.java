@@ -70,9 +70,9 @@ final class Deletions {
     void acknowledged(TopicIdPartition id, long offset) {
         cluster.log().note(null, "records deleted", id.topicPartition(), offset);
         MetadataImage image = cluster.checks().metadata().image();
-        // A tiered log's start is in the metadata, and `tiered-storage.md` states that a recovery can lose it.
-        boolean mayBeLost = Tiering.isIn(cluster.seed())
-                && LostQuorum.isIn(cluster.seed())
+        // The metadata has the start of a tier and of absent replicas. `replicas.md` states that a recovery can lose
+        // it.
+        boolean mayBeLost = LostQuorum.isIn(cluster.seed())
                 && cluster.restore() == null
                 && (image.history().recovery().isNone() || image.isRecoveryUnfinished());
         if (!mayBeLost && image.topics().partition(id.topicId(), id.partition()) instanceof PartitionRegistration now) {

@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Logs match: two records with the same offset and epoch are the same record, on whichever replica and whenever,
@@ -107,7 +108,7 @@ final class LogChecker {
         if (epochs != seen.epochs) {
             seen.epochs = epochs;
             // Of what was compacted a copy may not know the epochs.
-            int settled = cluster.scenario().isCompacted(id.topic())
+            int settled = cluster.scenario().isCompacted(id.topic(), cluster.seed())
                     ? cluster.checks().commits().history(id).size()
                     : (int) view.localLogStartOffset();
             while (kept > settled && partition.log().epochForOffset(kept - 1) != mirror.epoch(kept - 1)) {
@@ -182,7 +183,7 @@ final class LogChecker {
         SimulatedNode.Process process = node.process();
         SimulatedNode.Broker broker = process == null ? null : process.broker();
         return broker != null
-                && cluster.scenario().isCompacted(id.topic())
+                && cluster.scenario().isCompacted(id.topic(), cluster.seed())
                 && broker.view().logs().corruptLogs().pending().stream()
                         .anyMatch(it -> it.topicId().equals(id.topicId())
                                 && it.partition().partition() == id.partition());
@@ -224,7 +225,7 @@ final class LogChecker {
             return;
         }
         History history = cluster.checks().commits().history(id);
-        if (!cluster.scenario().isCompacted(id.topic()) || offset > history.size()) {
+        if (!cluster.scenario().isCompacted(id.topic(), cluster.seed()) || offset > history.size()) {
             cluster.fail(
                     node + " has a hole in " + id.topicPartition() + " from " + mirror.size() + " to " + offset + "; "
                             + history.size() + " are committed",
@@ -247,6 +248,22 @@ final class LogChecker {
                     null);
         }
         mirror.append(epoch, content);
+    }
+
+    /// Visits the records that the log has from one offset up to another.
+    static void each(Partition partition, long from, long to, Consumer<Records.Found> visitor) {
+        for (long offset = from; offset < to; ) {
+            if (!(partition.log().read(offset, 1 << 20, partition.logEndOffset(), true)
+                    instanceof ReadOutcome.Slice(LogSlice slice))) {
+                throw new AssertionError(partition.topicPartition() + " has no offset " + offset);
+            }
+            long next = Records.each(bytes(slice), found -> {
+                if (found.offset() >= from && found.offset() < to) {
+                    visitor.accept(found);
+                }
+            });
+            offset = next < 0 ? to : next;
+        }
     }
 
     private static ByteBuffer bytes(LogSlice slice) {

@@ -241,4 +241,12 @@ public final class Planted {
     public static boolean anyLoad(RestoreRecord.Load load) {
         return true;
     }
+
+    public static long nothingDeleted(Object deleted) {
+        return 0;
+    }
+
+    public static boolean expiresUnrecorded(Object filter, RecordBatch batch) {
+        return batch.hasDeleteHorizon();
+    }
 }

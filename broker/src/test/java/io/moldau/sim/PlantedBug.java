@@ -367,6 +367,26 @@ enum PlantedBug {
                     "getComplete",
                     "anyLoad")),
 
+    /// A replica leads with the records that were deleted while it was offline.
+    MISSED_DELETION_IGNORED(
+            Deletions.class,
+            new Swap(
+                    "io/moldau/broker/replica/MissedDeletion",
+                    "isPending",
+                    "io/moldau/metadata/partition/DeletedPrefix",
+                    "offset",
+                    "nothingDeleted")),
+
+    /// Tombstones and markers are dropped by the next compaction, whether every replica has them or not.
+    TOMBSTONE_EXPIRES_EARLY(
+            TableChecker.class,
+            new Swap(
+                    "io/moldau/log/clean/BatchFilter",
+                    "",
+                    "io/moldau/log/clean/BatchFilter",
+                    "expires",
+                    "expiresUnrecorded")),
+
     /// The default retention applies to a log until the settings of its topic arrive.
     RETENTION_BEFORE_SETTINGS(
             SurvivalChecker.class,

@@ -28,6 +28,8 @@ class PlantedBugsTest {
             Map.entry(PlantedBug.BACKUP_COMPLETE_NOT_HELD, Backups.FIRST_SEED + 14),
             Map.entry(PlantedBug.BACKUP_DATA_BEFORE_OFFSETS, Backups.FIRST_SEED + 66),
             Map.entry(PlantedBug.RESTORE_OPENS_EARLY, Backups.FIRST_SEED),
+            Map.entry(PlantedBug.MISSED_DELETION_IGNORED, Deletions.FIRST_SEED + 325),
+            Map.entry(PlantedBug.TOMBSTONE_EXPIRES_EARLY, Compaction.FIRST_SEED),
             Map.entry(PlantedBug.NO_FSYNC, 40L),
             Map.entry(PlantedBug.MOVE_BEFORE_FSYNC, Rebalancing.FIRST_SEED),
             Map.entry(PlantedBug.DELAYED_RECORDS_FORGOTTEN, WorkQueues.FIRST_SEED + 1),
@@ -112,6 +114,7 @@ class PlantedBugsTest {
         return switch (bug) {
             case BACKUP_COMPLETE_NOT_HELD -> scenario.transactors() > 0;
             case BACKUP_DATA_BEFORE_OFFSETS -> scenario.members() > 0;
+            case MISSED_DELETION_IGNORED -> scenario.level() > 1 && Deletions.hasRequests(seed);
             case NO_FSYNC -> troubled && scenario.syncs();
             case GENERATION_REUSED, COMMIT_OF_OLD_GENERATION -> troubled && scenario.members() > 0;
             case LATE_END_TXN, MARKER_LOST_ON_MOVE -> scenario.level() > 1 && scenario.transactors() > 0;

@@ -146,6 +146,7 @@ final class QueueChecker {
             of(id).look(clocks.nowMs());
             if (!of(id).isHeld) {
                 of(id).heldFrom = cluster.checks().deletions().highestStart(id);
+                of(id).compactedBelow = of(id).size();
             }
         }
     }
@@ -300,7 +301,8 @@ final class QueueChecker {
         } else if (records.confirmedRejected.get(offset)) {
             ends.retainAll(letters.contains(Cause.REJECTED) ? Set.of(End.DEAD) : Set.of());
         }
-        if (offset < Math.max(records.heldFrom, cluster.checks().deletions().requested(records.id()))) {
+        if (offset < Math.max(records.heldFrom, cluster.checks().deletions().requested(records.id()))
+                || (offset < records.compactedBelow && cluster.checks().tables().isRemovable(records.id(), offset))) {
             // Its dead letter may have been written before the deletion, and its state not.
             ends.add(End.DELETED);
         }

@@ -31,11 +31,14 @@ final class QueueHistory {
     /// When an acknowledgement first confirmed an offset that was higher than all before.
     private final TreeMap<Integer, Long> confirmedMs = new TreeMap<>();
 
-    /// Whether the group has got a record. Until it has subscribed, retention does not wait for it.
+    /// Whether the group has got a record. Until it has subscribed, retention and compaction do not wait for it.
     boolean isHeld;
 
     /// The log start by then.
     long heldFrom;
+
+    /// The committed records by then, or by the time of a backup's copy. Compaction may have removed some.
+    int compactedBelow;
 
     private final TopicIdPartition id;
     private final History history;
@@ -56,6 +59,7 @@ final class QueueHistory {
     void inherit(QueueHistory original, long logStart) {
         timestamps.putAll(original.timestamps);
         isHeld = original.isHeld;
+        compactedBelow = size();
         heldFrom = Math.max(logStart, Math.min(original.heldFrom, size()));
         committedMs.addAll(original.committedMs.subList(0, Math.min(size(), original.committedMs.size())));
     }

@@ -2,10 +2,12 @@ package io.moldau.sim;
 
 import io.moldau.wire.record.ControlRecord;
 import io.moldau.wire.record.DecompressionLimits;
+import io.moldau.wire.record.Header;
 import io.moldau.wire.record.Record;
 import io.moldau.wire.record.RecordBatch;
 import io.moldau.wire.record.RecordBatches;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +50,7 @@ final class Records {
 
     private static Found found(RecordBatch batch, Record record) {
         Kind kind = kind(batch, record);
-        ByteBuffer value = record.value();
+        ByteBuffer value = valueOf(record);
         // Only simulated producers make records without keys, or with keys of one byte.
         boolean simulated = record.key() == null || record.key().remaining() == 1;
         Payload payload = batch.producerId() >= 0 && simulated && value != null ? Payload.read(value) : null;
@@ -64,6 +66,16 @@ final class Records {
         long content = payload == null ? hash(record) : payload.packed();
         return new Found(
                 record.offset(), batch.partitionLeaderEpoch(), content, kind, batch.producerId(), transaction, index);
+    }
+
+    /// Also of a simulated producer's tombstone.
+    private static @Nullable ByteBuffer valueOf(Record record) {
+        for (Header header : record.value() == null ? record.headers() : List.<Header>of()) {
+            if (header.key().equals(Compaction.PAYLOAD)) {
+                return header.value();
+            }
+        }
+        return record.value();
     }
 
     private static Kind kind(RecordBatch batch, Record record) {

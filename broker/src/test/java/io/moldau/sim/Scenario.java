@@ -106,7 +106,7 @@ record Scenario(
     /// Whether the cluster has what the seed's features need.
     private boolean suits(long seed) {
         return (!Rebalancing.isIn(seed) || brokers >= Rebalancing.BROKERS)
-                && (!(Tiering.isIn(seed) || Deletions.isIn(seed)) || segmentBytes <= 10_000)
+                && (!(Tiering.isIn(seed) || Deletions.isIn(seed) || Compaction.isIn(seed)) || segmentBytes <= 10_000)
                 && (!WorkQueues.isIn(seed) || (shareConsumers > 0 && (!WorkQueues.filters(seed) || transactors == 0)));
     }
 
@@ -255,8 +255,9 @@ record Scenario(
     }
 
     /// Whether the topic's logs are compacted all the time.
-    boolean isCompacted(String topic) {
-        return compacts && isInternal(topic) && !topic.equals(ShareStateTopic.NAME);
+    boolean isCompacted(String topic, long seed) {
+        return (compacts && isInternal(topic) && !topic.equals(ShareStateTopic.NAME))
+                || Compaction.applies(seed, topic);
     }
 
     TopicSettings settings(String topic, long seed) {
@@ -275,10 +276,10 @@ record Scenario(
         if (WorkQueues.isIn(seed) && topic.equals(ShareStateTopic.NAME)) {
             log.segmentBytes(WorkQueues.STATE_SEGMENT_BYTES).segmentMs(WorkQueues.STATE_SEGMENT_MS);
         }
-        if (isCompacted(topic)) {
+        if (isCompacted(topic, seed)) {
             log.compact(true)
-                    .delete(false)
-                    .segmentBytes(1_000)
+                    .delete(Deletions.isIn(seed) && !isInternal(topic))
+                    .segmentBytes(isInternal(topic) ? 1_000 : segmentBytes)
                     .minCleanableDirtyRatio(0.01)
                     .deleteRetentionMs(2_000)
                     .fileDeleteDelayMs(1_000);

@@ -11,6 +11,7 @@ enum SeedFamily {
     // Where ranges overlap, the later one applies.
     NEMESIS(0, Long.MAX_VALUE),
     UNDELETES(Undeletes.FIRST_SEED, 10_000),
+    COMPACTION(Compaction.FIRST_SEED, 10_000),
     BACKUPS(Backups.FIRST_SEED, 10_000),
     WORK_QUEUES(WorkQueues.FIRST_SEED, 10_000),
     DELETIONS(Deletions.FIRST_SEED, 10_000),
@@ -29,7 +30,7 @@ enum SeedFamily {
 
     /// Families choose their variants by the seed modulo 2, 3, 4, 5 or 7, so the length of a round is a larger prime.
     /// [#COMBINED] gets the spare turns.
-    private static final int ROUND = 17;
+    private static final int ROUND = 23;
 
     private static final List<SeedFamily> ALL = List.of(values());
 
@@ -104,6 +105,10 @@ enum SeedFamily {
         }
         if (!hasOperator && random.nextInt(3) == 0) {
             drawn.add(DELETIONS);
+        }
+        // Compacted topics cannot be tiered.
+        if (!hasOperator && !drawn.contains(TIERING) && random.nextBoolean()) {
+            drawn.add(COMPACTION);
         }
         return drawn;
     }

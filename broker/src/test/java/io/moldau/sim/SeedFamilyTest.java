@@ -36,6 +36,8 @@ class SeedFamilyTest {
                         .boxed()
                         .flatMap(seed -> SeedFamily.combination(seed).stream()))
                 .containsAll(EnumSet.complementOf(EnumSet.of(
+                        // Compacted topics cannot be tiered.
+                        feature == SeedFamily.TIERING ? SeedFamily.COMPACTION : SeedFamily.COMBINED,
                         SeedFamily.NEMESIS,
                         SeedFamily.AMBUSH,
                         SeedFamily.OPERATOR,

@@ -126,7 +126,7 @@ final class ShareChecker {
                 offset < history.size();
                 offset = settled.nextClearBit(offset + 1)) {
             // Markers have a negative content.
-            if (history.content(offset) >= 0) {
+            if (history.content(offset) >= 0 && !cluster.checks().tables().isRemovable(id, offset)) {
                 return "the share group has not settled " + id.topicPartition() + " at " + offset;
             }
         }

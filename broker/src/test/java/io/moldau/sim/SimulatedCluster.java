@@ -360,6 +360,8 @@ final class SimulatedCluster {
         }
         if (tiering != null) {
             tiering.calmDown();
+        }
+        if (tiering != null || Compaction.isIn(seed)) {
             clients.readAgain();
         }
         if (undeletes != null) {

@@ -136,12 +136,7 @@ final class SimulatedConsumer extends SimulatedClient {
             if (committedOnly) {
                 readCommitted(records.buffer(), data.abortedTransactions());
             } else {
-                Records.each(records.buffer(), found -> {
-                    if (found.offset() >= position) {
-                        cluster().checks().consumed(partition, position, found.offset(), found.content());
-                        position = found.offset() + 1;
-                    }
-                });
+                readAll(records.buffer());
             }
         }
         cluster()
@@ -149,6 +144,20 @@ final class SimulatedConsumer extends SimulatedClient {
                 .sawHighWatermark(
                         this, partition, registration.leader(), registration.leaderEpoch(), data.highWatermark());
         later(random().nextInt(30), "fetch", this::fetch);
+    }
+
+    private void readAll(ByteBuffer bytes) {
+        long next = Records.each(bytes, found -> {
+            if (found.offset() >= position) {
+                cluster().checks().consumed(partition, position, found.offset(), found.content());
+                position = found.offset() + 1;
+            }
+        });
+        for (; position < next; position++) {
+            if (!cluster().checks().tables().isRemovable(partition, position)) {
+                cluster().fail(this + " got a batch of " + partition.topicPartition() + " without " + position, null);
+            }
+        }
     }
 
     private void readCommitted(ByteBuffer bytes, @Nullable List<AbortedTransaction> aborted) {
@@ -160,7 +169,7 @@ final class SimulatedConsumer extends SimulatedClient {
             left.addAll(aborted);
         }
         Set<Long> aborting = new HashSet<>();
-        Records.each(bytes, found -> {
+        long next = Records.each(bytes, found -> {
             while (!left.isEmpty() && left.element().firstOffset() <= found.offset()) {
                 aborting.add(left.remove().producerId());
             }
@@ -180,6 +189,8 @@ final class SimulatedConsumer extends SimulatedClient {
                 }
             }
         });
+        // Compaction can leave a batch without its last records.
+        position = Math.max(position, next);
         cluster().checks().transactions().consumed(partition, from, position, contents);
     }
 

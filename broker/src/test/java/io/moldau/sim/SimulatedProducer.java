@@ -13,6 +13,7 @@ import io.moldau.wire.message.ProduceResponseData.PartitionProduceResponse;
 import io.moldau.wire.protocol.ApiKey;
 import io.moldau.wire.protocol.HeapRecords;
 import io.moldau.wire.record.BatchBuilder;
+import io.moldau.wire.record.Header;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -233,13 +234,17 @@ final class SimulatedProducer extends SimulatedClient {
         for (int i = 0; i < batch.count; i++) {
             int sequence = lane.base + batch.firstSequence + i;
             byte[] value = Payload.of(number, sequence, padding);
-            if (WorkQueues.isIn(cluster().seed())) {
+            long seed = cluster().seed();
+            if (Compaction.isIn(seed)) {
+                List<Header> headers = WorkQueues.isIn(seed) ? WorkQueues.headers(seed, sequence) : List.of();
+                Compaction.append(builder, seed, timestamp, new Payload(number, sequence), value, headers);
+            } else if (WorkQueues.isIn(seed)) {
                 builder.appendAt(
                         i,
                         timestamp,
                         ByteBuffer.wrap(WorkQueues.key(sequence)),
                         ByteBuffer.wrap(value),
-                        WorkQueues.headers(cluster().seed(), sequence));
+                        WorkQueues.headers(seed, sequence));
             } else {
                 builder.append(timestamp, null, value);
             }

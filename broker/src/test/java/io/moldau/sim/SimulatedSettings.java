@@ -106,6 +106,6 @@ final class SimulatedSettings extends BrokerSettings {
     @Override
     public CleanerSettings cleaner(ConfigResolver resolver, ConfigurationsImage configs) {
         var memory = new CleanerConfig(random.nextBoolean() ? 200 : 1 << 20, 0.9, 32 << 10);
-        return new CleanerSettings(scenario.compacts() ? 1 : 0, 300, Double.MAX_VALUE, memory);
+        return new CleanerSettings(scenario.compacts() || Compaction.isIn(seed) ? 1 : 0, 300, Double.MAX_VALUE, memory);
     }
 }

@@ -275,13 +275,17 @@ final class SimulatedShareConsumer extends SimulatedClient {
                         acquired.firstOffset(),
                         acquired.lastOffset(),
                         acquired.deliveryCount());
+        var given = new BitSet();
         long end = Records.each(records.buffer().duplicate(), found -> {
+            given.set((int) found.offset());
             if (found.offset() >= acquired.firstOffset() && found.offset() <= acquired.lastOffset()) {
                 checker.delivered(this, sent.id(), found, acquired.deliveryCount(), sent.forbidden());
             }
         });
-        if (end <= acquired.lastOffset()) {
-            cluster().fail(this + " acquired " + acquired.lastOffset() + " and was given records below " + end, null);
+        for (long offset = acquired.firstOffset(); offset <= acquired.lastOffset(); offset++) {
+            if (!given.get((int) offset) && !cluster().checks().tables().isRemovable(sent.id(), offset)) {
+                cluster().fail(this + " acquired " + offset + " without its record, among those below " + end, null);
+            }
         }
     }
 

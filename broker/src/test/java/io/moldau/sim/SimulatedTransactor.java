@@ -393,10 +393,13 @@ final class SimulatedTransactor extends SimulatedClient {
                 .transactional(true);
         long now = milliseconds();
         for (int i = 0; i < produce.count(); i++) {
-            builder.append(
-                    now,
-                    null,
-                    Payload.of(PRODUCER, it.number() * Payload.MOST_IN_TRANSACTION + produce.firstIndex() + i, 0));
+            int sequence = it.number() * Payload.MOST_IN_TRANSACTION + produce.firstIndex() + i;
+            byte[] value = Payload.of(PRODUCER, sequence, 0);
+            if (Compaction.isIn(cluster().seed())) {
+                Compaction.append(builder, cluster().seed(), now, new Payload(PRODUCER, sequence), value, List.of());
+            } else {
+                builder.append(now, null, value);
+            }
         }
         return builder.build();
     }

@@ -104,6 +104,12 @@ class SimulationTest {
     }
 
     @Test
+    void compactedReplicasAgree() throws Exception {
+        assertThat(assertHold(Compaction.FIRST_SEED, Long.getLong("moldau.seeds", LONG ? 100 : 2)))
+                .contains("tombstone removed");
+    }
+
+    @Test
     void undeletedTopicsLoseNothing() throws Exception {
         assertThat(assertHold(Undeletes.FIRST_SEED, Long.getLong("moldau.seeds", LONG ? 100 : 2)))
                 .contains("undeleted");

@@ -81,6 +81,14 @@ final class TransactionChecker {
         }
     }
 
+    /// What a committed record is to a reader of committed transactions.
+    enum Outcome {
+        VISIBLE,
+        ABORTED,
+        OPEN,
+        MARKER
+    }
+
     private record Entry(long content, Kind kind, @Nullable Span span) {}
 
     /// What is committed in one partition.
@@ -379,6 +387,19 @@ final class TransactionChecker {
 
     // ---- what readers see
 
+    Outcome outcome(TopicIdPartition id, int offset) {
+        Entry entry = log(id).entries.get(offset);
+        if (entry.span() instanceof Span span) {
+            return span.committed == null ? Outcome.OPEN : span.committed ? Outcome.VISIBLE : Outcome.ABORTED;
+        }
+        return entry.kind() == Kind.NONE ? Outcome.VISIBLE : Outcome.MARKER;
+    }
+
+    /// Where the marker of that record's transaction is committed, -1 if there is none.
+    int markerOf(TopicIdPartition id, int offset) {
+        return log(id).entries.get(offset).span() instanceof Span span ? span.marker : -1;
+    }
+
     /// A leader says up to where transactions have ended.
     ///
     /// @param loaded what the leader has in its log, up to where it was when it was last read from the disk: of a
@@ -458,7 +479,9 @@ final class TransactionChecker {
                 fail("somebody read " + id.topicPartition() + " at " + offset + ", which is of the open transaction "
                         + span.transactions);
             }
-            if (entry.kind() == Kind.NONE || span != null && Boolean.TRUE.equals(span.committed)) {
+            boolean isRead = expected.size() < contents.size() && contents.get(expected.size()) == entry.content();
+            if (outcome(id, (int) offset) == Outcome.VISIBLE
+                    && (isRead || !cluster.checks().tables().isRemovable(id, offset))) {
                 expected.add(entry.content());
             }
         }
