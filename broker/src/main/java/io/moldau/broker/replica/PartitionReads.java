@@ -121,6 +121,9 @@ final class PartitionReads {
                 return readHere(fetch.offset(), maxBytes, atLeastOne, FetchIsolation.LOG_END, ReadMode.PLAIN);
             }
             LeaderState state = ((Role.Leader) now).state();
+            if (mayDivergeBelowStart(state, fetch)) {
+                return new PartitionRead.OutOfRange(fetch.offset(), log.view().logEndOffset());
+            }
             long confirmed = confirmedEnd(state, fetch, now.leaderEpoch());
             if (confirmed < fetch.offset()) {
                 // The earlier records stay, as the follower may have their only intact copy.
@@ -141,6 +144,19 @@ final class PartitionReads {
         } catch (ApiException e) {
             return new PartitionRead.Failed(e.error(), now.leaderId(), now.leaderEpoch());
         }
+    }
+
+    /// Whether the follower has records below the log start whose epoch this log no longer knows. It must then
+    /// start again: if they diverge, deleting them would leave their transactions and sequences in its producer
+    /// state. One that is in sync, or has deleted them itself, had committed records there. The start of a tiered
+    /// log does not show that, since it comes from the metadata.
+    private boolean mayDivergeBelowStart(LeaderState state, FollowerFetch fetch) {
+        return fetch.offset() == partition.logStartOffset()
+                && (fetch.startOffset() < fetch.offset()
+                        || partition.settings().tier().enabled())
+                && fetch.lastFetchedEpoch() >= 0
+                && !state.isInSync(fetch.brokerId())
+                && log.leaderEpochs().beginsAfter(fetch.lastFetchedEpoch());
     }
 
     /// Up to where the batches confirm a follower whose epochs agree with this log. Its records in a gap at the end of

@@ -53,6 +53,11 @@ public final class LeaderEpochHistory {
         return epochs.length == 0 ? -1 : epochs[epochs.length - 1];
     }
 
+    /// Whether it has entries, and all are of later epochs.
+    public boolean beginsAfter(int epoch) {
+        return epochs.length > 0 && epochs[0] > epoch;
+    }
+
     /// Whether the latest epoch has no records in a log that ends at `logEndOffset`, and other leaders may have
     /// come between it and the epoch of the last record.
     public boolean endsWithEmptyEpochAfterGap(long logEndOffset) {
