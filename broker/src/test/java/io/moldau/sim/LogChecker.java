@@ -121,7 +121,7 @@ final class LogChecker {
             seen.loadedUpTo = kept;
         }
         if (kept < mirror.size()) {
-            cut(node, id, seen, kept);
+            cut(node, id, seen, kept, opened ? Integer.MAX_VALUE : partition.leaderEpoch());
         }
         seen.localStart = (int) view.localLogStartOffset();
         if (opened) {
@@ -158,7 +158,8 @@ final class LogChecker {
         }
     }
 
-    private void cut(SimulatedNode node, TopicIdPartition id, Seen seen, int to) {
+    /// @param leaderEpoch in which the replica truncates. A commit in a later one cannot have counted on it
+    private void cut(SimulatedNode node, TopicIdPartition id, Seen seen, int to, int leaderEpoch) {
         ReplicaMirror mirror = seen.mirror;
         cluster.log().note(node, "cut", id.topicPartition(), mirror.size(), to);
         if (mirror.isLossPossible()) {
@@ -167,7 +168,7 @@ final class LogChecker {
             History history = cluster.checks().commits().history(id);
             long end = Math.min(Math.min(mirror.size(), history.size()), seen.mayLackFrom);
             for (int offset = Math.max(to, seen.localStart); offset < end; offset++) {
-                if (history.isIn(mirror, offset) && !mirror.isLossy()) {
+                if (history.isIn(mirror, offset) && history.committedIn(offset) <= leaderEpoch && !mirror.isLossy()) {
                     cluster.fail(
                             node + " cut " + id.topicPartition() + " to " + to + ", which had the committed record at "
                                     + offset,

@@ -145,7 +145,7 @@ final class QueueChecker {
         } else if (!Checks.isInternal(id)) {
             of(id).look(clocks.nowMs());
             if (!of(id).isHeld) {
-                of(id).heldFrom = cluster.checks().deletions().highestStart(id);
+                of(id).heldFrom = Math.max(of(id).heldFrom, cluster.checks().deletions().highestStart(id));
                 of(id).compactedBelow = of(id).size();
             }
         }
@@ -187,6 +187,8 @@ final class QueueChecker {
 
     void confirmed(TopicIdPartition id, BitSet offsets, BitSet rejected) {
         QueueHistory records = of(id);
+        // In a restored cluster, this shows that the cut has the group's state.
+        records.isHeld = true;
         offsets.stream().forEach(offset -> {
             if (records.confirmedAccepted.get(offset) || records.confirmedRejected.get(offset)) {
                 cluster.fail("the end of " + id.topicPartition() + " at " + offset + " was confirmed twice", null);

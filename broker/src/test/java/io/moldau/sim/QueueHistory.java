@@ -58,7 +58,6 @@ final class QueueHistory {
     /// Takes over the times of the records that a backup has kept.
     void inherit(QueueHistory original, long logStart) {
         timestamps.putAll(original.timestamps);
-        isHeld = original.isHeld;
         compactedBelow = size();
         heldFrom = Math.max(logStart, Math.min(original.heldFrom, size()));
         committedMs.addAll(original.committedMs.subList(0, Math.min(size(), original.committedMs.size())));
