@@ -27,7 +27,7 @@ public interface ShareGroupSettings {
     /// The cluster's level of `moldau.version`.
     MoldauVersion level();
 
-    /// The first leader epoch after the partition's last unclean election; 0 if none is known.
+    /// The partition may have lost committed records of leader epochs below this one; 0 if nothing suggests that.
     int uncleanEpoch(TopicPartition partition);
 
     /// `share.record.lock.duration.ms`

@@ -12,6 +12,7 @@ import io.moldau.common.TopicPartition;
 import io.moldau.common.config.ConfigKey;
 import io.moldau.metadata.image.ConfigResource;
 import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.partition.EpochGenerations;
 import java.time.Duration;
 import java.util.function.Supplier;
 
@@ -41,7 +42,11 @@ record DynamicShareGroupSettings(ConfigResolver resolver, Supplier<MetadataImage
     @Override
     public int uncleanEpoch(TopicPartition partition) {
         var registration = image.get().topics().partition(partition);
-        return registration == null ? 0 : registration.uncleanEpoch();
+        if (registration == null) {
+            return 0;
+        }
+        // A restore or a recovery makes the epochs skip. It can lose records too, or an unclean election's epoch.
+        return Math.max(registration.uncleanEpoch(), registration.leaderEpoch() - EpochGenerations.MIN_SKIP / 2);
     }
 
     @Override
