@@ -6,16 +6,18 @@ import io.moldau.wire.protocol.Message;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Closes the connections of producers, consumers and group members, which makes them request metadata, usually from
 /// another broker. An error code would not: a client prefers a broker to which it is connected. A client that returns
-/// is served, except as [#rejectWaitingProduces] says. Thread-safe; it holds one entry for each such connection.
+/// is served, except as [#rejectProduces] says. Thread-safe; it holds one entry for each such connection.
 public final class ClientRedirects {
 
     /// Guarded by itself.
     private final Set<Runnable> connections = new LinkedHashSet<>();
 
-    private volatile boolean rejecting;
+    private volatile @Nullable Predicate<ProduceRequestData> rejected;
 
     /// @param close ends the connection's waiting requests and closes it; called on any thread
     /// @return to be run when the connection has closed
@@ -39,13 +41,16 @@ public final class ClientRedirects {
     }
 
     /// A Java producer that returns at once sends its metadata request behind a produce request that waits here for
-    /// ever. While those with `acks=all` are rejected it has no connection to this broker, and asks another.
-    public void rejectWaitingProduces(boolean reject) {
-        rejecting = reject;
+    /// ever. While such requests are rejected it has no connection to this broker, and asks another.
+    ///
+    /// @param which null for none
+    public void rejectProduces(@Nullable Predicate<ProduceRequestData> which) {
+        rejected = which;
     }
 
     boolean rejects(Message request) {
-        return rejecting && request instanceof ProduceRequestData produce && produce.acks() == -1;
+        Predicate<ProduceRequestData> which = rejected;
+        return which != null && request instanceof ProduceRequestData produce && which.test(produce);
     }
 
     /// On the connection's event loop, before the request is handled.

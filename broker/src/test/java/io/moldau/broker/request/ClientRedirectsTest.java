@@ -54,11 +54,11 @@ class ClientRedirectsTest {
     }
 
     @Test
-    void onlyProducesThatWouldWaitAreRejected() {
+    void onlyTheChosenProducesAreRejected() {
         var waiting = new ProduceRequestData().setAcks((short) -1);
         assertThat(redirects.rejects(waiting)).isFalse();
 
-        redirects.rejectWaitingProduces(true);
+        redirects.rejectProduces(produce -> produce.acks() == -1);
 
         assertThat(redirects.rejects(waiting)).isTrue();
         assertThat(redirects.rejects(new ProduceRequestData().setAcks((short) 1)))

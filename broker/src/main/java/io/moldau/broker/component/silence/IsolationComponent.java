@@ -25,9 +25,6 @@ public final class IsolationComponent implements Component {
 
     private static final long INTERVAL_MS = 1_000;
 
-    /// Longer than a Java client's back-off for metadata by default.
-    private static final long REJECTING_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
-
     private final NodeContext node;
     private final BrokerRegistrar registrar;
     private final PeerActivity activity;
@@ -35,8 +32,6 @@ public final class IsolationComponent implements Component {
     private final ClientRedirects redirects = new ClientRedirects();
     /// Followers whose port refused the last probe.
     private final Set<Integer> stopped = ConcurrentHashMap.newKeySet();
-
-    private long redirectedNanos;
 
     public IsolationComponent(NodeContext node, BrokerRegistrar registrar, PeerActivity activity) {
         this.node = node;
@@ -64,16 +59,15 @@ public final class IsolationComponent implements Component {
         activity.watchFetches(followers);
         stopped.retainAll(followers);
         Isolation.Verdict verdict = isolation.check(unconfirmedNanos, followers, this::cannotBeLeading, nowNanos);
-        if (verdict.redirect()) {
-            redirectedNanos = nowNanos;
-        }
-        redirects.rejectWaitingProduces(
-                !verdict.silentFollowers().isEmpty() && nowNanos - redirectedNanos < REJECTING_NANOS);
         if (verdict.silentFollowers().isEmpty()) {
+            redirects.rejectProduces(null);
             node.hazards().clear(Hazard.BROKER_ISOLATED, "");
             return;
         }
         if (verdict.redirect()) {
+            var pause = new ProducePause(node.nodeId(), verdict.silentFollowers(), nowNanos);
+            redirects.rejectProduces(produce ->
+                    pause.rejects(produce, node.image().topics(), node.time().nanoseconds()));
             redirects.closeAll();
         }
         node.hazards()
