@@ -499,6 +499,7 @@ public final class Admission implements AutoCloseable {
 
     private boolean isSettled(MemberState state) {
         return standing.phase() == Phase.ADMITTED
+                && !isSuperseded()
                 && state.hasLeader()
                 && state.hasMetadata()
                 && surveys.isIdle()
@@ -514,7 +515,7 @@ public final class Admission implements AutoCloseable {
                     time.nanoseconds());
             askFormerVoters(state);
         }
-        if (surveys.begin(isWaiting(), state, time.nanoseconds())) {
+        if (surveys.begin(isWaiting(), isSuperseded(), state, time.nanoseconds())) {
             ask(state);
         }
         secondCluster.poll(time.nanoseconds());

@@ -22,11 +22,12 @@ final class SurveySchedule {
     /// Whether a round begins now.
     ///
     /// @param state null until the quorum has started
-    boolean begin(boolean waiting, @Nullable MemberState state, long nowNanos) {
+    /// @param fenced a fenced leader stays one until its followers are fenced too, which its status does
+    boolean begin(boolean waiting, boolean fenced, @Nullable MemberState state, long nowNanos) {
         long idle = nowNanos - endedNanos;
         boolean wanted = waiting
                 ? requested || idle >= WAITING_NANOS
-                : state != null && (requested || (!state.hasLeader() && idle >= LEADERLESS_NANOS));
+                : state != null && (requested || ((fenced || !state.hasLeader()) && idle >= LEADERLESS_NANOS));
         if (!wanted || asking) {
             return false;
         }

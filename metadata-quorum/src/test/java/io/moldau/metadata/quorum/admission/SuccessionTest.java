@@ -159,18 +159,18 @@ class SuccessionTest {
         MetadataImage split = apply(
                 TestImages.withBrokers(2),
                 List.of(MetadataRecords.of(TestImages.broker(0, true).toRecord())));
-        try (Admission reached = inService(start(1, ORIGINAL, split));
+        try (Admission reached = inService(start(1, ORIGINAL, split, address(3)));
                 Admission other = start(3, ORIGINAL, split, address(1))) {
             Await.until("its rest", other::isResting);
             try (Admission _ = start(2, new Uuid(8, 8), recovered(TestImages.withBrokers(1), true))) {
                 Await.until("the first fence", reached::isSuperseded);
             }
 
-            assertThat(reached.statuses(List.of(new Voter(
-                                    3, Uuid.ZERO, address(3).host(), address(3).port())))
-                            .join())
-                    .hasSize(1);
-            assertThat(other.isSuperseded()).isTrue();
+            // It still has a leader, as it has if it leads.
+            Await.until("the second fence", () -> {
+                time.advanceMillis(100);
+                return other.isSuperseded();
+            });
         }
     }
 
