@@ -14,8 +14,8 @@ final class LastingFaults {
 
     static final long FIRST_SEED = 800_000;
 
-    /// The last fault begins after at most 14 s, and the checker needs its limit and then some time to observe.
-    static final int SECONDS = 40;
+    /// Beside the checker's limit: the last fault begins after at most 14 s, and the rest is time to observe.
+    static final int SECONDS = 20;
 
     private enum Fault {
         CRASH,
@@ -139,7 +139,7 @@ final class LastingFaults {
         if (ofNode && fault != Fault.FULL_DISK && fault != Fault.FAILED_DISK) {
             unfitControllers.add(node.id());
         }
-        long endNanos = TimeUnit.SECONDS.toNanos(SECONDS);
+        long endNanos = TimeUnit.SECONDS.toNanos(cluster.faultSeconds());
         switch (fault) {
             case CRASH -> {
                 var end = SimulatedNode.End.values()[random.nextInt(SimulatedNode.End.values().length)];

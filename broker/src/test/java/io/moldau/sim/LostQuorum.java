@@ -49,7 +49,7 @@ final class LostQuorum {
     }
 
     void start() {
-        after(4_000 + random.nextInt(1_000 * (cluster.scenario().faultSeconds() - 4)), this::recover);
+        after(4_000 + random.nextInt(1_000 * (cluster.faultSeconds() - 4)), this::recover);
     }
 
     /// The quorum that is not the cluster's any more, while its voters run.

@@ -183,7 +183,9 @@ final class MetadataChecker {
 
     /// The old voters and the recovered quorum each reassign replicas without the other.
     private void noteRemovedReplicas(SimulatedNode node, MetadataImage old) {
-        for (TopicImage topic : old.topics().topics()) {
+        List<TopicImage> topics = new ArrayList<>(old.topics().topics());
+        old.trash().oldestFirst().forEach(trashed -> topics.add(trashed.topic()));
+        for (TopicImage topic : topics) {
             topic.partitions().forEach((number, partition) -> {
                 if (!partition.replicas().contains(node.id())) {
                     noteRemoved(node, topic, number);

@@ -25,12 +25,13 @@ final class Nemesis {
         this.cluster = cluster;
         this.scheduler = cluster.scheduler();
         this.random = scheduler.split();
-        this.meanPauseNanos = TimeUnit.MILLISECONDS.toNanos(
-                switch (cluster.scenario().level()) {
-                    case 1 -> 2_000;
-                    case 2 -> 800;
-                    default -> 300;
-                });
+        this.meanPauseNanos = cluster.timeouts().slowdown()
+                * TimeUnit.MILLISECONDS.toNanos(
+                        switch (cluster.scenario().level()) {
+                            case 1 -> 2_000;
+                            case 2 -> 800;
+                            default -> 300;
+                        });
     }
 
     void start() {
@@ -71,7 +72,8 @@ final class Nemesis {
     }
 
     private long nanos(int fromMs, int toMs) {
-        return TimeUnit.MILLISECONDS.toNanos(random.nextInt(fromMs, toMs));
+        return TimeUnit.MILLISECONDS.toNanos(
+                random.nextInt(fromMs, toMs * cluster.timeouts().slowdown()));
     }
 
     private void trouble() {

@@ -22,8 +22,7 @@ final class SafeStops extends SimulatedClient {
 
     SafeStops(SimulatedCluster cluster) {
         super(cluster, "safe stops", 450);
-        this.endNanos =
-                scheduler().now() + TimeUnit.SECONDS.toNanos(cluster.scenario().faultSeconds());
+        this.endNanos = scheduler().now() + TimeUnit.SECONDS.toNanos(cluster.faultSeconds());
     }
 
     @Override

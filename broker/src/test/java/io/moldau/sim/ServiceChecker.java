@@ -16,9 +16,6 @@ import org.jspecify.annotations.Nullable;
 /// outage must satisfy the [DiagnosisChecker].
 final class ServiceChecker {
 
-    /// A controller's handover, the delay before a broken link counts, and the timeouts of requests can add up.
-    static final long LIMIT_SECONDS = 20;
-
     private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final class Service {
@@ -74,7 +71,7 @@ final class ServiceChecker {
 
     private void look() {
         long now = cluster.scheduler().now();
-        if (now >= TimeUnit.SECONDS.toNanos(LastingFaults.SECONDS)) {
+        if (now >= TimeUnit.SECONDS.toNanos(cluster.faultSeconds())) {
             return;
         }
         for (Service service : services) {
@@ -87,7 +84,10 @@ final class ServiceChecker {
                 service.waitingSince = now;
             }
             if (isOverdue(service.waitingSince, now)) {
-                cluster.fail(service.name + " has not been served for " + LIMIT_SECONDS + " s", null);
+                cluster.fail(
+                        service.name + " has not been served for "
+                                + cluster.timeouts().outageSeconds() + " s",
+                        null);
             } else if (isOverdue(service.servedNanos, now)) {
                 faults.diagnosis().expectProblem(service.name, service.partition);
             }
@@ -96,7 +96,8 @@ final class ServiceChecker {
     }
 
     private boolean isOverdue(long sinceNanos, long now) {
-        return now - Math.max(sinceNanos, faults.lastFaultNanos()) > TimeUnit.SECONDS.toNanos(LIMIT_SECONDS);
+        return now - Math.max(sinceNanos, faults.lastFaultNanos())
+                > TimeUnit.SECONDS.toNanos(cluster.timeouts().outageSeconds());
     }
 
     private boolean canServe(Service service) {

@@ -31,9 +31,6 @@ import org.jspecify.annotations.Nullable;
 /// the trouble and waits for everything to work again.
 final class SimulatedCluster {
 
-    /// How long after the end of the trouble everything must work.
-    static final long RECOVERY_SECONDS = 40;
-
     /// Of the topics that the clients use.
     static final String TOPIC_PREFIX = "topic-";
 
@@ -46,6 +43,7 @@ final class SimulatedCluster {
     private final EventLog log;
     private final Scheduler scheduler;
     private final Scenario scenario;
+    private final Timeouts timeouts;
     private final SimulatedNetwork network;
     private SimulatedQuorum.Group quorum;
     private final SplittableRandom random;
@@ -78,6 +76,7 @@ final class SimulatedCluster {
         this.seed = seed;
         this.scratch = scratch;
         this.log = log;
+        this.timeouts = Timeouts.of(seed);
         this.scheduler = backup == null
                 ? new Scheduler(seed, 0, log)
                 : new Scheduler(~seed, backup.original().scheduler.now(), log);
@@ -111,6 +110,17 @@ final class SimulatedCluster {
 
     Scenario scenario() {
         return scenario;
+    }
+
+    Timeouts timeouts() {
+        return timeouts;
+    }
+
+    /// How long faults go on with this seed's timeouts.
+    int faultSeconds() {
+        return scenario.family() == Scenario.Family.LASTING_FAULTS
+                ? scenario.faultSeconds() + timeouts.outageSeconds()
+                : scenario.faultSeconds() * timeouts.slowdown();
     }
 
     Redundancy redundancy() {
@@ -321,7 +331,7 @@ final class SimulatedCluster {
         } else {
             restore.start();
             // Faults would only delay the request.
-            advance(RECOVERY_SECONDS, restore::isRequested);
+            advance(timeouts.recoverySeconds(), restore::isRequested);
         }
         if (operator != null) {
             runWith(operator);
@@ -337,7 +347,7 @@ final class SimulatedCluster {
             lostQuorum.start();
         }
         if (Rebalancing.isIn(seed)) {
-            new Rebalancing(this, scenario.faultSeconds()).start();
+            new Rebalancing(this, faultSeconds()).start();
             if (lastingFaults == null) {
                 new SafeStops(this).start();
             }
@@ -351,7 +361,7 @@ final class SimulatedCluster {
             undeletes.start();
         }
         nemesis.start();
-        if (advance(scenario.faultSeconds(), () -> undeletes != null && undeletes.hasReclaimed())) {
+        if (advance(faultSeconds(), () -> undeletes != null && undeletes.hasReclaimed())) {
             return;
         }
         nemesis.stop();
@@ -369,7 +379,7 @@ final class SimulatedCluster {
         }
         log.note(null, "trouble ends", "");
         clients.calmDown();
-        if (!advance(RECOVERY_SECONDS, () -> isWell() || (undeletes != null && undeletes.hasReclaimed()))
+        if (!advance(timeouts.recoverySeconds(), () -> isWell() || (undeletes != null && undeletes.hasReclaimed()))
                 && !(Rebalancing.isIn(seed) && advance(Rebalancing.secondsLeftToCopy(this), this::isWell))
                 // The last move can end just before the deadline, and progress takes two looks to show.
                 && !(Rebalancing.isIn(seed) && complaint() == null && advance(2, this::isWell))
@@ -378,7 +388,7 @@ final class SimulatedCluster {
                     complaint(), new Complaint(SimulatedCluster.class, "the clients make no progress"));
             throw failed(new SimulationFailure(
                     complaint.checker(),
-                    "not well " + RECOVERY_SECONDS + " s after the trouble ended: " + complaint.text(),
+                    "not well " + timeouts.recoverySeconds() + " s after the trouble ended: " + complaint.text(),
                     null));
         }
         if (undeletes == null || !undeletes.hasReclaimed()) {
@@ -396,7 +406,7 @@ final class SimulatedCluster {
         if (tiering != null) {
             tiering.calmDown();
         }
-        if (!advance(RECOVERY_SECONDS, running::isFinished)) {
+        if (!advance(timeouts.recoverySeconds(), running::isFinished)) {
             throw failed(new SimulationFailure(Restore.class, "the restore does not end: " + running, null));
         }
         advance(1, () -> false);
@@ -435,7 +445,7 @@ final class SimulatedCluster {
         }
         advance(4, () -> false);
         clients.calmDown();
-        if (!advance(RECOVERY_SECONDS / 2, faults.refusals()::isEmpty)) {
+        if (!advance(timeouts.recoverySeconds() / 2, faults.refusals()::isEmpty)) {
             faults.refusals().unexplained().ifPresent(refusal -> fail(refusal, null));
         }
         faults.survival().finalLook();
@@ -489,7 +499,12 @@ final class SimulatedCluster {
                 .append(scheduler.now() / 1_000_000)
                 .append(" ms, step ")
                 .append(scheduler.steps());
-        text.append("\n  ").append(scenario).append(' ').append(redundancy());
+        text.append("\n  ")
+                .append(scenario)
+                .append(' ')
+                .append(redundancy())
+                .append(' ')
+                .append(timeouts);
         text.append("\n  replay: ").append(Replay.command(seed)).append("\nthe last events:\n");
         log.last().forEach(line -> text.append("  ").append(line).append('\n'));
         return new SimulationFailure(what.checker(), text.toString(), what.getCause());

@@ -320,7 +320,7 @@ final class SimulatedNode extends Machine {
                     false,
                     cluster.redundancy().minInSync(),
                     scenario.forcing() == Scenario.Forcing.COMMITS,
-                    SimulatedSettings.SESSION_MS,
+                    settings.controller().brokerSessionTimeoutMs(),
                     500,
                     new ControllerSettings.LeaderBalance(
                             true,
@@ -442,7 +442,7 @@ final class SimulatedNode extends Machine {
             var _ = thread("squeeze")
                     .scheduleWithFixedDelay(
                             () -> squeeze.next(
-                                    cluster.scheduler().now() < TimeUnit.SECONDS.toNanos(scenario.faultSeconds())),
+                                    cluster.scheduler().now() < TimeUnit.SECONDS.toNanos(cluster.faultSeconds())),
                             300,
                             300,
                             TimeUnit.MILLISECONDS);

@@ -78,7 +78,7 @@ final class SimulatedProducer extends SimulatedClient {
     SimulatedProducer(SimulatedCluster cluster, int number) {
         super(cluster, "prod-" + number, 100 + number);
         this.number = number;
-        this.meanPauseMs = random().nextInt(15, 120);
+        this.meanPauseMs = random().nextInt(15, 120) * cluster.timeouts().slowdown();
         this.padding = random().nextInt(4) == 0 ? random().nextInt(500) : 0;
     }
 

@@ -17,7 +17,6 @@ import java.util.SplittableRandom;
 /// The settings of a simulated node: short times, so that much happens, and sizes below what an operator may set.
 final class SimulatedSettings extends BrokerSettings {
     static final long MEMORY_BYTES = 256 << 20;
-    static final int SESSION_MS = 3_000;
 
     /// A disk with less free space counts as full.
     static final int FULL_BYTES = 8 << 10;
@@ -51,15 +50,7 @@ final class SimulatedSettings extends BrokerSettings {
                 set(
                         "log.dirs",
                         SimulatedNode.DISK + (scenario.directories() > 1 ? "," + SimulatedNode.SECOND_DISK : "")),
-                set("broker.heartbeat.interval.ms", 400),
-                set("broker.session.timeout.ms", SESSION_MS),
-                set("moldau.broker.silence.timeout.ms", 1_000),
                 set("initial.broker.registration.timeout.ms", 600_000),
-                set("request.timeout.ms", 2_000),
-                set("replica.lag.time.max.ms", 1_500),
-                set("replica.socket.timeout.ms", 3_000),
-                set("replica.high.watermark.checkpoint.interval.ms", 1_000),
-                set("log.flush.offset.checkpoint.interval.ms", 5_000),
                 set("offsets.topic.num.partitions", Scenario.GROUP_PARTITIONS),
                 set("offsets.load.buffer.size", 4_096),
                 set("transaction.state.log.num.partitions", Scenario.TRANSACTION_PARTITIONS),
@@ -79,6 +70,7 @@ final class SimulatedSettings extends BrokerSettings {
                 set(MoldauKeys.TAIL_CACHE_PARTITION_BYTES.name(), 1 << 16),
                 set(MoldauKeys.SCRUB_INTERVAL_MS.name(), 10_000),
                 set(MoldauKeys.STORAGE_RESERVE_BYTES.name(), 2 * FULL_BYTES)));
+        all.putAll(Timeouts.of(seed).settings());
         if (Tiering.isIn(seed)) {
             all.putAll(Tiering.nodeSettings());
         }

@@ -381,6 +381,8 @@ final class SimulatedTransactor extends SimulatedClient {
                         checker.acknowledged(it, partition, produce.count());
                         step = null;
                         goOn();
+                    } else if (error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER && checker.isDeleted(it, partition)) {
+                        failed("a batch", Errors.TRANSACTION_ABORTABLE);
                     } else {
                         failed("a batch", error);
                     }

@@ -40,8 +40,8 @@ class TieringTest {
                 .filter(it -> it.scenario().level() == 0)
                 .findFirst()
                 .orElseThrow();
-        long troubleEndMs = TimeUnit.SECONDS.toMillis(cluster.scenario().faultSeconds());
-        deadlineMs = troubleEndMs + TimeUnit.SECONDS.toMillis(SimulatedCluster.RECOVERY_SECONDS);
+        long troubleEndMs = TimeUnit.SECONDS.toMillis(cluster.faultSeconds());
+        deadlineMs = troubleEndMs + TimeUnit.SECONDS.toMillis(cluster.timeouts().recoverySeconds());
         at(1_000, () -> cluster.admin().setOfBrokers(QUOTA, "1"));
         at(troubleEndMs + 1, () -> store().put(STRAY, ObjectContent.of(new byte[1])));
     }

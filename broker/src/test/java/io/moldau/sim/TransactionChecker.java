@@ -227,6 +227,12 @@ final class TransactionChecker {
                 && (span == null || span.marker < 0);
     }
 
+    /// Whether all its records there are deleted. A leader that has never had them expects sequence 0, as in Kafka.
+    boolean isDeleted(Transaction transaction, TopicIdPartition partition) {
+        return transaction.spans.get(partition) instanceof Span span
+                && span.last < cluster.checks().deletions().highestStart(partition);
+    }
+
     /// Something that a producer asked was done.
     ///
     /// @param fenced [#isFenced] when it asked
