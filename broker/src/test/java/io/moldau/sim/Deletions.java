@@ -107,7 +107,8 @@ final class Deletions {
             known.highest = start;
             cluster.log().note(node, start > known.requested ? "retention" : "log start", id.topicPartition(), start);
         }
-        if (!partition.isLeader()) {
+        // Until it knows its start, a leader fails the requests for such offsets.
+        if (!partition.isLeader() || partition.tier().isStartUnknown()) {
             return;
         }
         for (Acknowledged deleted : known.acknowledged) {

@@ -145,6 +145,7 @@ final class LostQuorum {
         for (TopicImage topic : image.topics().topics()) {
             topic.partitions().forEach((id, partition) -> all.put(topic.id() + "-" + id, partition.replicas()));
         }
+        image.trash().oldestFirst().forEach(trashed -> all.put(trashed.id().toString(), List.of()));
         return all;
     }
 

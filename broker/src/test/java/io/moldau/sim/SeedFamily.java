@@ -106,8 +106,7 @@ enum SeedFamily {
         if (!hasOperator && random.nextInt(3) == 0) {
             drawn.add(DELETIONS);
         }
-        // Compacted topics cannot be tiered.
-        if (!hasOperator && !drawn.contains(TIERING) && random.nextBoolean()) {
+        if (!hasOperator && random.nextBoolean()) {
             drawn.add(COMPACTION);
         }
         return drawn;

@@ -21,6 +21,7 @@ class SeedFamilyTest {
     @EnumSource(
             names = {
                 "UNDELETES",
+                "COMPACTION",
                 "BACKUPS",
                 "WORK_QUEUES",
                 "DELETIONS",
@@ -36,8 +37,6 @@ class SeedFamilyTest {
                         .boxed()
                         .flatMap(seed -> SeedFamily.combination(seed).stream()))
                 .containsAll(EnumSet.complementOf(EnumSet.of(
-                        // Compacted topics cannot be tiered.
-                        feature == SeedFamily.TIERING ? SeedFamily.COMPACTION : SeedFamily.COMBINED,
                         SeedFamily.NEMESIS,
                         SeedFamily.AMBUSH,
                         SeedFamily.OPERATOR,

@@ -70,6 +70,8 @@ final class SimulatedAdmin extends SimulatedClient {
 
         record SetOfGroup(String group, String key, String value) implements Task {}
 
+        record SetOfTopic(String topic, String key, String value) implements Task {}
+
         record SetOfBrokers(String key, String value) implements Task {}
 
         /// @param replicas null to call a move off
@@ -166,6 +168,12 @@ final class SimulatedAdmin extends SimulatedClient {
         next();
     }
 
+    /// Has no effect while the topic is in the trash.
+    void setOfTopic(String topic, String key, String value) {
+        tasks.add(new Task.SetOfTopic(topic, key, value));
+        next();
+    }
+
     void setOfBrokers(String key, String value) {
         tasks.add(new Task.SetOfBrokers(key, value));
         next();
@@ -253,6 +261,8 @@ final class SimulatedAdmin extends SimulatedClient {
             case Task.FinishRestore() -> operate(task, RestoreCalls.FINISH, FinishRestoreRequest.getDefaultInstance());
             case Task.SetOfGroup(String group, String key, String value) ->
                 set(task, new ConfigResource(ConfigResource.Type.GROUP, group), key, value);
+            case Task.SetOfTopic(String topic, String key, String value) ->
+                set(task, ConfigResource.topic(topic), key, value);
             case Task.SetOfBrokers(String key, String value) -> set(task, ConfigResource.brokerDefault(), key, value);
             case Task.KeepDeleted() -> set(task, ConfigResource.brokerDefault(), TrashPolicy.KEY, "86400000");
             case Task.Reassign reassign ->
@@ -336,7 +346,7 @@ final class SimulatedAdmin extends SimulatedClient {
             Errors error = response instanceof IncrementalAlterConfigsResponseData altered
                     ? Errors.forCode(altered.responses().getFirst().errorCode())
                     : error(failure);
-            done(task, error, Set.of());
+            done(task, error, task instanceof Task.SetOfTopic ? Set.of(Errors.UNKNOWN_TOPIC_OR_PARTITION) : Set.of());
         });
     }
 
@@ -368,7 +378,9 @@ final class SimulatedAdmin extends SimulatedClient {
                     .forEach((name, value) -> topic.configs()
                             .add(new CreatableTopicConfig().setName(name).setValue(value)));
         }
-        if (Tiering.isIn(cluster().seed()) && !Scenario.isInternal(create.topic())) {
+        boolean isTieredLater =
+                TierSwitches.isIn(cluster().seed()) && create.topic().startsWith(SimulatedCluster.TOPIC_PREFIX);
+        if (Tiering.isIn(cluster().seed()) && !Scenario.isInternal(create.topic()) && !isTieredLater) {
             Tiering.topicSettings()
                     .forEach((name, value) -> topic.configs()
                             .add(new CreatableTopicConfig().setName(name).setValue(value)));

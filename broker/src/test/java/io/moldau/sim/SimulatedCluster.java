@@ -356,6 +356,9 @@ final class SimulatedCluster {
             backups = new Backups(this);
             backups.start();
         }
+        if (TierSwitches.isIn(seed)) {
+            new TierSwitches(this).start();
+        }
         if (Undeletes.isIn(seed)) {
             undeletes = new Undeletes(this);
             undeletes.start();

@@ -9,6 +9,7 @@ import io.moldau.broker.settings.BrokerSettings;
 import io.moldau.broker.settings.CleanerSettings;
 import io.moldau.log.clean.CleanerConfig;
 import io.moldau.metadata.balance.BalanceSettings;
+import io.moldau.metadata.image.ConfigResource;
 import io.moldau.metadata.image.ConfigurationsImage;
 import java.util.HashMap;
 import java.util.Map;
@@ -86,7 +87,15 @@ final class SimulatedSettings extends BrokerSettings {
 
     @Override
     public TopicSettings topic(ConfigResolver resolver, String topic, ConfigurationsImage configs) {
-        return scenario.settings(topic, seed);
+        TopicSettings drawn = scenario.settings(topic, seed);
+        Map<String, String> set = configs.overrides(ConfigResource.topic(topic));
+        // The controller's validator accepts everything here, and a real one no compacted topic with a tier.
+        return set.containsKey(TierSwitches.POLICY) || set.containsKey("remote.storage.enable")
+                ? new TopicSettings(
+                        drawn.log().toBuilder().compact(false).delete(true).build(),
+                        drawn.minInsyncReplicas(),
+                        drawn.durability())
+                : drawn;
     }
 
     @Override

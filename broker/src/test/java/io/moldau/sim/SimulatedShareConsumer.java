@@ -1,6 +1,7 @@
 package io.moldau.sim;
 
 import io.moldau.broker.coordinator.group.OffsetsTopic;
+import io.moldau.broker.metadata.TopicNames;
 import io.moldau.broker.share.Acknowledgement;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicIdPartition;
@@ -308,7 +309,15 @@ final class SimulatedShareConsumer extends SimulatedClient {
                     SHARE_SESSION_NOT_FOUND,
                     INVALID_SHARE_SESSION_EPOCH -> refreshMetadata();
             case GROUP_MAX_SIZE_REACHED -> cluster().expectSqueeze(error);
-            default -> cluster().fail(this + " was answered " + error, null);
+            default -> {
+                // Until the group's coordinator has created the lost state again. Clients retry this error too.
+                boolean lacksState = error == Errors.UNKNOWN_SERVER_ERROR
+                        && cluster().restore() instanceof Restore restore
+                        && restore.cut().isStale(TopicNames.SHARE_GROUP_STATE);
+                if (!lacksState) {
+                    cluster().fail(this + " was answered " + error, null);
+                }
+            }
         }
     }
 }

@@ -73,7 +73,7 @@ final class TableChecker {
 
     private void check(SimulatedNode node, TopicIdPartition id, Partition partition) {
         History history = cluster.checks().commits().history(id);
-        int start = (int) partition.logStartOffset();
+        int start = (int) partition.log().view().localLogStartOffset();
         int end = (int) Math.min(partition.highWatermark(), history.size());
         var present = new BitSet();
         LogChecker.each(partition, start, end, found -> present.set((int) found.offset()));

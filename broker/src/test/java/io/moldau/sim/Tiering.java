@@ -10,6 +10,7 @@ import io.moldau.log.store.SimulatedStore;
 import io.moldau.log.store.StoreException;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TierPointer;
+import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -245,8 +246,26 @@ final class Tiering {
         left.removeIf(key -> key.endsWith("/marker")
                 || key.contains("/position-")
                 || predatesRecovery(key)
+                || (Deletions.isIn(cluster.seed()) && awaitsCommit(key))
                 || referenced.values().stream().anyMatch(keys -> keys.contains(key)));
         return left;
+    }
+
+    /// A failed upload stays until the next commit or leader. If its records are deleted, none may follow.
+    private boolean awaitsCommit(String key) {
+        MetadataImage image = cluster.checks().metadata().image();
+        int nameStart = key.lastIndexOf('/') + 1;
+        for (TopicImage topic : image.topics().topics()) {
+            for (var partition : topic.partitions().entrySet()) {
+                if (key.startsWith(TierNames.partition(image.tiers().storeId(), topic.id(), partition.getKey()))) {
+                    TierPointer tier =
+                            image.tiers().pointers(topic.id()).getOrDefault(partition.getKey(), TierPointer.NONE);
+                    return key.substring(nameStart)
+                            .contains("-" + partition.getValue().leaderEpoch() + "-" + (tier.generation() + 1) + "-");
+                }
+            }
+        }
+        return false;
     }
 
     /// Such objects stay until their topic is deleted. A name begins with the low half of the incarnation.
