@@ -1,5 +1,6 @@
 package io.moldau.broker.coordinator.group;
 
+import io.moldau.broker.share.IfAbsentTag;
 import io.moldau.broker.share.ShareGroupState;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
@@ -64,6 +65,7 @@ final class LostShareState {
                             .setPartition(it.partition())
                             .setStateEpoch(STATE_EPOCH)
                             .setStartOffset(0))
+                    .map(IfAbsentTag::put)
                     .toList();
             if (!lost.isEmpty()) {
                 request.topics()

@@ -1,5 +1,6 @@
 package io.moldau.broker.coordinator.group;
 
+import io.moldau.broker.share.IfAbsentTag;
 import io.moldau.broker.share.ShareGroupState;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
@@ -87,11 +88,11 @@ final class ShareStateInitializer {
                     int epoch = existing.stateEpoch() > partition.stateEpoch()
                             ? existing.stateEpoch() + 1
                             : partition.stateEpoch();
-                    asked.partitions()
-                            .add(new PartitionData()
-                                    .setPartition(partition.partition())
-                                    .setStateEpoch(epoch)
-                                    .setStartOffset(partition.startOffset()));
+                    var fresh = new PartitionData()
+                            .setPartition(partition.partition())
+                            .setStateEpoch(epoch)
+                            .setStartOffset(partition.startOffset());
+                    asked.partitions().add(replaces ? fresh : IfAbsentTag.put(fresh));
                 }
             }
             if (!asked.partitions().isEmpty()) {

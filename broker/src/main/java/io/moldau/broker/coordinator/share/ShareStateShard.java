@@ -17,6 +17,7 @@ import io.moldau.broker.coordinator.share.generated.ShareSnapshotKey;
 import io.moldau.broker.coordinator.share.generated.ShareSnapshotValue;
 import io.moldau.broker.coordinator.share.generated.ShareUpdateKey;
 import io.moldau.broker.coordinator.share.generated.ShareUpdateValue;
+import io.moldau.broker.share.IfAbsentTag;
 import io.moldau.broker.share.QueueTag;
 import io.moldau.broker.share.QueueWriteTerms;
 import io.moldau.common.ApiError;
@@ -167,12 +168,14 @@ final class ShareStateShard implements CoordinatorShard {
             Reply<InitializeShareGroupStateResponseData.PartitionResult> reply,
             long nowMs) {
         var state = state(key);
+        // A state of epoch 0 counts as missing for the group's coordinator.
+        boolean keeps = state != null && state.stateEpoch() > 0 && IfAbsentTag.isIn(question);
         var refusal = ApiError.NONE;
         if (key.partition() < 0) {
             refusal = negative("partition", key.partition());
         } else if (question.stateEpoch() < 0) {
             refusal = negative("state epoch", question.stateEpoch());
-        } else if (state != null && state.stateEpoch() > question.stateEpoch()) {
+        } else if (state != null && !keeps && state.stateEpoch() > question.stateEpoch()) {
             refusal = fenced(state, question.stateEpoch());
         } else if (!partitions.exist(key.topicId(), key.partition())) {
             refusal = unknown(key);
@@ -185,7 +188,7 @@ final class ShareStateShard implements CoordinatorShard {
             refusal = new ApiError(Errors.COORDINATOR_NOT_AVAILABLE, memory.refuse());
         }
         var api = ShareStateApi.INITIALIZE;
-        if (refusal.isFailure()) {
+        if (refusal.isFailure() || keeps) {
             return answer(api, key, reply, api.result(key.partition(), refusal), null);
         }
         int firstEpoch = lostStates.firstEpoch(key);

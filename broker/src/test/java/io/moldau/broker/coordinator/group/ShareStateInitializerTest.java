@@ -2,6 +2,7 @@ package io.moldau.broker.coordinator.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.share.IfAbsentTag;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
 import io.moldau.wire.message.InitializeShareGroupStateRequestData;
@@ -41,8 +42,12 @@ class ShareStateInitializerTest {
         var plan = plan(stateEpoch, Errors.NONE, replaces);
 
         assertThat(plan.settled().results()).isEmpty();
+        var expected = new PartitionData().setStateEpoch(sent).setStartOffset(7);
         assertThat(plan.request().topics().getFirst().partitions())
-                .containsExactly(new PartitionData().setStateEpoch(sent).setStartOffset(7));
+                .containsExactly(replaces ? expected : IfAbsentTag.put(expected));
+        assertThat(IfAbsentTag.isIn(
+                        plan.request().topics().getFirst().partitions().getFirst()))
+                .isEqualTo(!replaces);
     }
 
     @ParameterizedTest

@@ -3,6 +3,7 @@ package io.moldau.broker.coordinator.share;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.moldau.broker.share.IfAbsentTag;
 import io.moldau.broker.share.QueueTag;
 import io.moldau.broker.share.QueueWriteTerms;
 import io.moldau.common.Errors;
@@ -17,6 +18,8 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What one shard of the share coordinator writes, keeps and gives up. Its answers are compared with the
 /// reference's in [ShareReferenceTest].
@@ -55,6 +58,22 @@ class ShareStateShardTest {
         assertThat(start.isThere()).isFalse();
         fsyncs.forEach(Runnable::run);
         assertThat(ShareStateApi.WRITE.error(start.get())).isEqualTo(Errors.NONE);
+    }
+
+    /// A group's coordinator sends the request again, in a later epoch, while the first one is still retried.
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void aLateInitializationKeepsTheProgress(int stateEpoch) {
+        share.ask(ShareStateApi.INITIALIZE, p0.initialize(2, -1)).get();
+        share.ask(ShareStateApi.WRITE, p0.write(2, 0, 5, 0)).get();
+        var late = p0.initialize(stateEpoch, -1);
+        IfAbsentTag.put(late.topics().getFirst().partitions().getFirst());
+
+        var response = share.ask(ShareStateApi.INITIALIZE, late).get();
+
+        assertThat(ShareStateApi.INITIALIZE.error(response)).isEqualTo(Errors.NONE);
+        assertThat(read(p0).startOffset()).isEqualTo(5);
+        assertThat(read(p0).stateEpoch()).isEqualTo(2);
     }
 
     @Test
