@@ -24,6 +24,7 @@ import io.moldau.metadata.event.EventLoop;
 import io.moldau.metadata.image.BrokerMode;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
+import io.moldau.metadata.image.TrashImage;
 import io.moldau.metadata.message.LoadReportRequest;
 import io.moldau.metadata.message.LoadReportResponse;
 import java.util.List;
@@ -79,7 +80,8 @@ final class Balancer {
     private boolean applying;
 
     /// False while the metadata may have moves that [#running] lacks.
-    private boolean knowsMoves;
+    /// When the metadata was last searched for moves; null before the first search.
+    private @Nullable TrashImage trashAtSearch;
 
     private long quietFromMs;
 
@@ -137,9 +139,10 @@ final class Balancer {
         settings = current;
         reports.expire(image.cluster(), settings, now);
         pause = isHalted(image) ? "a recovery of the quorum is unfinished" : settling.pause(reports, settings, now);
-        if (!knowsMoves) {
+        // An undeleted topic continues the moves that were forgotten at its deletion.
+        if (!image.trash().equals(trashAtSearch)) {
             running.findIn(image, now);
-            knowsMoves = true;
+            trashAtSearch = image.trash();
         }
     }
 
@@ -272,7 +275,7 @@ final class Balancer {
                     applying = false;
                     if (error != null) {
                         LOG.debug("the balancer's changes may not have been written", error);
-                        knowsMoves = false;
+                        trashAtSearch = null;
                         invalidate();
                     }
                 }));

@@ -14,6 +14,7 @@ import io.moldau.metadata.controller.op.BalanceCalls;
 import io.moldau.metadata.controller.op.BrokerHeartbeat;
 import io.moldau.metadata.controller.op.ChangeBroker;
 import io.moldau.metadata.controller.op.RegisterBroker;
+import io.moldau.metadata.controller.op.TrashCalls;
 import io.moldau.metadata.event.ManualEventLoop;
 import io.moldau.metadata.image.ConfigResource;
 import io.moldau.metadata.image.FeaturesImage;
@@ -32,6 +33,7 @@ import io.moldau.metadata.message.DrainStatusResponse;
 import io.moldau.metadata.message.LoadReportRequest;
 import io.moldau.metadata.message.RegisterBrokerRequest;
 import io.moldau.metadata.message.RunEvidence;
+import io.moldau.metadata.message.UndeleteTopicRequest;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.quorum.SimulatedQuorum;
 import io.moldau.metadata.record.FeatureRange;
@@ -252,6 +254,15 @@ final class BalancedCluster {
                 ChangeBrokerRequest.newBuilder()
                         .setBrokerId(brokerId)
                         .setAction(action)
+                        .build());
+    }
+
+    void undelete(Uuid topicId, String name) {
+        call(
+                TrashCalls.UNDELETE,
+                UndeleteTopicRequest.newBuilder()
+                        .setTopicId(MetadataRecords.id(topicId))
+                        .setName(name)
                         .build());
     }
 

@@ -7,9 +7,11 @@ import static io.moldau.metadata.message.ChangeBrokerRequest.Action.UNDRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.common.MoldauVersion;
+import io.moldau.common.Uuid;
 import io.moldau.metadata.balance.BalanceMode;
 import io.moldau.metadata.balance.BalanceSettings;
 import io.moldau.metadata.balance.LoadedCluster.Load;
+import io.moldau.metadata.controller.op.TrashPolicy;
 import io.moldau.metadata.message.BrokerLoad;
 import io.moldau.metadata.message.DrainStatusResponse;
 import io.moldau.metadata.message.MoveStatus;
@@ -20,7 +22,9 @@ import io.moldau.wire.message.AlterPartitionReassignmentsRequestData.Reassignabl
 import io.moldau.wire.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
 import io.moldau.wire.message.CreateTopicsRequestData.CreatableReplicaAssignment;
 import io.moldau.wire.message.CreateTopicsRequestData.CreatableTopic;
+import io.moldau.wire.message.DeleteTopicsRequestData;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -300,6 +304,28 @@ class BalancerSimulationTest {
         cluster.run(2);
         assertThat(cluster.count(partition -> partition.replicas().equals(List.of(0))))
                 .isEqualTo(10);
+    }
+
+    /// A move that the balancer does not know is copied at the lowest rate, and is never cancelled.
+    @Test
+    void theMovesOfAnUndeletedTopicAreFoundAgain() {
+        var cluster = new BalancedCluster(1, 1);
+        cluster.set("", TrashPolicy.KEY, "86400000");
+        cluster.createTopic("t", 10, 1, 100 * GIB, 0);
+        cluster.addBroker(1);
+        cluster.runUntil("moves", 200, () -> cluster.status().getRunningCount() == 2);
+        Uuid id = Objects.requireNonNull(cluster.image().topics().topic("t")).id();
+        cluster.forward(new DeleteTopicsRequestData().setTopicNames(List.of("t")));
+        cluster.run(5);
+        assertThat(cluster.status().getRunningCount()).isZero();
+
+        cluster.undelete(id, "t");
+        cluster.run(2);
+
+        assertThat(cluster.status().getRunningCount()).isEqualTo(2);
+        cluster.set("", BalanceSettings.MODE, "off");
+        cluster.run(2);
+        assertThat(cluster.count(PartitionRegistration::isReassigning)).isZero();
     }
 
     @Test
