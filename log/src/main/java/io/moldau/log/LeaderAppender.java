@@ -89,10 +89,14 @@ final class LeaderAppender {
         content.lock();
         try {
             content.opened();
-            return producers.states().knowsSince(producerId, rename().offset());
+            return producers.states().knowsSince(producerId, rename().offset(), logStart());
         } finally {
             content.unlock();
         }
+    }
+
+    private long logStart() {
+        return content.state().view().logStartOffset();
     }
 
     private Rename rename() {
@@ -163,7 +167,7 @@ final class LeaderAppender {
         if (batch.hasProducerId()) {
             var check = producers
                     .states()
-                    .check(batch, context.origin().isClient(), marker, context.transaction(), rename());
+                    .check(batch, context.origin().isClient(), marker, context.transaction(), rename(), logStart());
             if (check instanceof SequenceCheck.Duplicate(long first, long last, long timestamp)) {
                 long appendTime = settings.rules().logAppendTime() ? timestamp : -1;
                 return new AppendOutcome.Duplicate(

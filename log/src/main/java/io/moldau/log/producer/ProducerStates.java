@@ -40,16 +40,17 @@ public final class ProducerStates {
     /// @param marker the content of a control batch, null for data
     public SequenceCheck check(
             RecordBatch batch, boolean fromClient, @Nullable EndTransactionMarker marker, TransactionTerms terms) {
-        return check(batch, fromClient, marker, terms, Rename.NONE);
+        return check(batch, fromClient, marker, terms, Rename.NONE, 0);
     }
 
-    /// The same in a topic that may have had another name.
+    /// The same in a topic that may have had another name, and whose first records may be deleted.
     public SequenceCheck check(
             RecordBatch batch,
             boolean fromClient,
             @Nullable EndTransactionMarker marker,
             TransactionTerms terms,
-            Rename rename) {
+            Rename rename,
+            long logStart) {
         var entry = producers.get(batch.producerId());
         short epoch = batch.producerEpoch();
         if (marker != null) {
@@ -72,7 +73,7 @@ public final class ProducerStates {
             }
         }
         if (fromClient) {
-            var refused = checkSequence(entry, batch, rename);
+            var refused = checkSequence(entry, batch, rename, logStart);
             if (refused != null) {
                 // A replaced leader can get the first batch of a later epoch without the marker before it.
                 var asked = verifications.of(batch.producerId());
@@ -164,16 +165,23 @@ public final class ProducerStates {
         return entry == null ? RecordBatch.NO_PRODUCER_EPOCH : entry.producerEpoch;
     }
 
-    /// Whether the producer's epoch is known, and its last batch, if it has one, is at `offset` or later.
-    public boolean knowsSince(long producerId, long offset) {
+    /// A replica that has started at its leader's log start can have a producer's marker and none of its batches.
+    /// A producer that keeps its epoch, as librdkafka does, continues their sequence, and an error would end it.
+    private static boolean mayLackBatches(ProducerEntry entry, long logStart) {
+        return entry.batchCount() == 0 && logStart > 0;
+    }
+
+    /// Whether the producer's next sequence is known, and its last batch, if it has one, is at `offset` or later.
+    public boolean knowsSince(long producerId, long offset, long logStart) {
         var entry = producers.get(producerId);
         return entry != null
                 && entry.producerEpoch >= 0
+                && !mayLackBatches(entry, logStart)
                 && (entry.batchCount() == 0 || entry.lastOffset(entry.batchCount() - 1) >= offset);
     }
 
     private SequenceCheck.@Nullable Refused checkSequence(
-            @Nullable ProducerEntry entry, RecordBatch batch, Rename rename) {
+            @Nullable ProducerEntry entry, RecordBatch batch, Rename rename, long logStart) {
         int first = batch.baseSequence();
         var asked = verifications.of(batch.producerId());
         if (asked != null) {
@@ -196,7 +204,7 @@ public final class ProducerStates {
                     ? null
                     : outOfOrder(batch, "a new epoch begins with sequence 0");
         }
-        return isInOrder(entry, first)
+        return isInOrder(entry, first) || mayLackBatches(entry, logStart)
                 ? null
                 : outOfOrder(batch, "the last sequence in the log is " + entry.lastSequence());
     }

@@ -21,6 +21,7 @@ class ProducerStatesTest {
 
     private final ProducerStates states = new ProducerStates();
     private long nextOffset;
+    private long logStart;
     private Rename rename = Rename.NONE;
 
     private static RecordBatch batch(int epoch, int sequence, int count, boolean transactional, long offset) {
@@ -40,7 +41,7 @@ class ProducerStatesTest {
 
     private SequenceCheck send(int epoch, int sequence, int count, boolean transactional) {
         var batch = batch(epoch, sequence, count, transactional, nextOffset);
-        var check = states.check(batch, true, null, TransactionTerms.NONE, rename);
+        var check = states.check(batch, true, null, TransactionTerms.NONE, rename, logStart);
         if (check instanceof SequenceCheck.InOrder) {
             states.append(batch, null);
             nextOffset += count;
@@ -224,6 +225,19 @@ class ProducerStatesTest {
         assertThat(states.firstUnstableOffset()).isEqualTo(Long.MAX_VALUE);
         // A second marker ends nothing.
         assertThat(end(0, false, 5)).isNull();
+    }
+
+    @Test
+    void afterOnlyAMarkerAnySequenceFollowsIfTheLogLacksItsStart() {
+        end(0, true, 1);
+        assertThat(error(send(0, 7, 1, true))).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+        assertThat(states.knowsSince(9, 0, 0)).isTrue();
+
+        logStart = 1;
+
+        assertThat(states.knowsSince(9, 0, logStart)).isFalse();
+        assertThat(send(0, 7, 1, true)).isEqualTo(SequenceCheck.IN_ORDER);
+        assertThat(error(send(0, 9, 1, true))).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
     }
 
     @Test
