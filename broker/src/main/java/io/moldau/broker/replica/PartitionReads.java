@@ -152,6 +152,7 @@ final class PartitionReads {
     /// log does not show that, since it comes from the metadata.
     private boolean mayDivergeBelowStart(LeaderState state, FollowerFetch fetch) {
         return fetch.offset() == partition.logStartOffset()
+                && fetch.offset() > 0
                 && (fetch.startOffset() < fetch.offset()
                         || partition.settings().tier().enabled())
                 && fetch.lastFetchedEpoch() >= 0

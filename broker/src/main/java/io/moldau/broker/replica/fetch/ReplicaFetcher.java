@@ -23,6 +23,7 @@ import io.moldau.log.LogView;
 import io.moldau.log.dir.CorruptLogs;
 import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.metadata.partition.EpochGenerations;
+import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.wire.message.FetchRequestData;
 import io.moldau.wire.message.FetchRequestData.FetchPartition;
 import io.moldau.wire.message.FetchRequestData.FetchTopic;
@@ -136,6 +137,9 @@ final class ReplicaFetcher {
         /// Whether its records are known to be of the same history as those of this term's leader.
         private boolean compared;
 
+        /// Whether the partition has ever had an unclean election.
+        private boolean hadUncleanElection;
+
         /// Of a response that was discarded. The leader sends it again only if the position is repeated.
         private long discardedHighWatermark = -1;
 
@@ -167,7 +171,9 @@ final class ReplicaFetcher {
             }
             // An empty log has no epoch that could show another history, in which it has deleted these offsets.
             return state.lastFetchedEpoch() < 0
-                    ? term.leaderEpoch() >= EpochGenerations.MIN_SKIP && state.fetchOffset() > 0 && isEmpty()
+                    ? (hadUncleanElection || term.leaderEpoch() >= EpochGenerations.MIN_SKIP)
+                            && state.fetchOffset() > 0
+                            && isEmpty()
                     : EpochGenerations.differ(state.lastFetchedEpoch(), term.leaderEpoch());
         }
 
@@ -263,9 +269,10 @@ final class ReplicaFetcher {
     }
 
     /// Follows the partition in that leader epoch, from wherever its log ends.
-    ///
-    /// @param inSync whether this replica is in the ISR, and so of the same history as the leader
-    void follow(Partition partition, int leaderEpoch, boolean inSync) {
+    void follow(Partition partition, PartitionRegistration registration) {
+        int leaderEpoch = registration.leaderEpoch();
+        // A member of the ISR is of the same history as the leader.
+        boolean inSync = registration.isr().contains(services.localId());
         mailbox.submit(() -> {
             var key = new Key(partition.topicId(), partition.topicPartition().partition());
             Followed before = followed.get(key);
@@ -277,6 +284,7 @@ final class ReplicaFetcher {
             }
             var now = new Followed(key, partition, new FollowerTerm(leaderId, leaderEpoch));
             now.compared = inSync;
+            now.hadUncleanElection = registration.uncleanEpoch() > 0;
             now.caughtUp = inSync;
             followed.put(key, now);
             partition.positionAsFollower(

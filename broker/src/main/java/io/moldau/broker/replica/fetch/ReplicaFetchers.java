@@ -137,7 +137,7 @@ public final class ReplicaFetchers implements MetadataPublisher, AutoCloseable {
             fetchers.put(source, fetcher);
             fetcher.reachAt(addressOf(source.leaderId(), image));
         }
-        fetcher.follow(partition, registration.leaderEpoch(), registration.isr().contains(partitions.localId()));
+        fetcher.follow(partition, registration);
     }
 
     private @Nullable Partition hosted(TopicIdPartition id) {

@@ -139,6 +139,7 @@ final class ReplicaCluster implements AutoCloseable {
     private final HashedWheelTimer timer;
     private final List<Runnable> tasks = new ArrayList<>();
     private MetadataImage image = MetadataImage.EMPTY;
+    private int uncleanEpoch;
     private long nextBrokerEpoch = 100;
 
     ReplicaCluster(long seed, int minInsyncReplicas, int... ids) {
@@ -251,7 +252,14 @@ final class ReplicaCluster implements AutoCloseable {
                 LeaderRecoveryState.RECOVERED,
                 before == null ? 0 : before.leaderEpoch() + 1,
                 before == null ? 0 : before.partitionEpoch() + 1);
-        commit(List.of(MetadataRecords.of(next.toRecord(MetadataRecords.id(TOPIC_ID), partition))));
+        var record = next.toRecord(MetadataRecords.id(TOPIC_ID), partition).toBuilder();
+        commit(List.of(MetadataRecords.of(record.setUncleanEpoch(uncleanEpoch).build())));
+    }
+
+    /// As [#lead(int, List)], and the metadata records that the election was unclean.
+    void leadUncleanly(int leader) {
+        uncleanEpoch = partitionState().leaderEpoch() + 1;
+        lead(leader, List.of(leader));
     }
 
     /// The broker gets another registration, and leaves the ISR with the one it had, while its process, its connections
