@@ -40,10 +40,20 @@ public final class ProducerStates {
     /// @param marker the content of a control batch, null for data
     public SequenceCheck check(
             RecordBatch batch, boolean fromClient, @Nullable EndTransactionMarker marker, TransactionTerms terms) {
-        return check(batch, fromClient, marker, terms, Rename.NONE, 0);
+        return check(batch, fromClient, marker, terms, Rename.NONE);
     }
 
-    /// The same in a topic that may have had another name, and whose first records may be deleted.
+    /// The same in a topic that may have had another name.
+    public SequenceCheck check(
+            RecordBatch batch,
+            boolean fromClient,
+            @Nullable EndTransactionMarker marker,
+            TransactionTerms terms,
+            Rename rename) {
+        return check(batch, fromClient, marker, terms, rename, 0);
+    }
+
+    /// The same in a log whose first records may be deleted.
     public SequenceCheck check(
             RecordBatch batch,
             boolean fromClient,
@@ -171,7 +181,12 @@ public final class ProducerStates {
         return entry.batchCount() == 0 && logStart > 0;
     }
 
-    /// Whether the producer's next sequence is known, and its last batch, if it has one, is at `offset` or later.
+    /// Whether the producer's epoch is known, and its last batch, if it has one, is at `offset` or later.
+    public boolean knowsSince(long producerId, long offset) {
+        return knowsSince(producerId, offset, 0);
+    }
+
+    /// The same in a log whose first records may be deleted, where a marker alone is not enough.
     public boolean knowsSince(long producerId, long offset, long logStart) {
         var entry = producers.get(producerId);
         return entry != null

@@ -231,7 +231,7 @@ class ProducerStatesTest {
     void afterOnlyAMarkerAnySequenceFollowsIfTheLogLacksItsStart() {
         end(0, true, 1);
         assertThat(error(send(0, 7, 1, true))).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
-        assertThat(states.knowsSince(9, 0, 0)).isTrue();
+        assertThat(states.knowsSince(9, 0)).isTrue();
 
         logStart = 1;
 
