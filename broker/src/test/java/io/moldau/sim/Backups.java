@@ -61,6 +61,9 @@ final class Backups {
     private @Nullable RestoredCut toRestore;
     private int candidates;
 
+    /// By source, the time of the oldest cut that the last prune was to keep.
+    private final Map<String, Long> prunedBeforeMs = new HashMap<>();
+
     Backups(SimulatedCluster cluster) {
         this.choice = new SplittableRandom(cluster.seed());
         this.cluster = cluster;
@@ -107,6 +110,7 @@ final class Backups {
                     cluster.checks().metadata().image().cluster().incarnation().toString();
             List<CutName> cuts = store.cuts().stream()
                     .filter(it -> restore == null || it.source().equals(own))
+                    .filter(it -> !hasArrivedAfterPrune(it))
                     .toList();
             for (CutName cut : cuts) {
                 // Old cuts are read again, because a prune may have damaged them.
@@ -137,7 +141,13 @@ final class Backups {
         cluster.scheduler().after(ROUND_NANOS, null, "round of backup checks", this::round);
     }
 
+    /// The write of a cut that timed out can take effect later. `backup.md` states that it may lack objects then.
+    private boolean hasArrivedAfterPrune(CutName cut) {
+        return !checked.contains(cut) && cut.timeMs() < prunedBeforeMs.getOrDefault(cut.source(), Long.MIN_VALUE);
+    }
+
     private void prune(CutName oldestKept) {
+        prunedBeforeMs.put(oldestKept.source(), oldestKept.timeMs());
         try {
             new BackupPruning(new BackupStore(objects), oldestKept.source())
                     .prune(oldestKept.timeMs(), oldestKept.timeMs());

@@ -7,9 +7,12 @@ import io.moldau.log.store.SimulatedStore;
 import io.moldau.log.store.StoreException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /// The rule under an operator's faults: Moldau never destroys a record that was acknowledged and is still on some
 /// disk or in the tier. It reads the segment files themselves, so a log that was set aside counts as kept.
@@ -39,7 +42,7 @@ final class SurvivalChecker {
     void around(Runnable fault) {
         Set<Stored> before = check();
         fault.run();
-        before.removeAll(onDisks());
+        before.removeAll(onDisks(true));
         destroyedByFaults.addAll(before);
     }
 
@@ -51,7 +54,7 @@ final class SurvivalChecker {
     }
 
     private Set<Stored> check() {
-        Set<Stored> stored = onDisks();
+        Set<Stored> stored = onDisks(false);
         acknowledged.stream()
                 .filter(it -> !stored.contains(it) && !destroyedByFaults.contains(it))
                 .findFirst()
@@ -85,16 +88,23 @@ final class SurvivalChecker {
         }
     }
 
-    private Set<Stored> onDisks() {
+    /// @param upToGap leaves out what follows a power loss's gap in a log. `durability.md` states that it expires
+    private Set<Stored> onDisks(boolean upToGap) {
         Set<Stored> stored = Tiering.isIn(cluster.seed()) ? inStore() : new HashSet<>();
         for (SimulatedNode node : cluster.nodes()) {
-            DiskCopy.of(node.disk()).files().forEach((path, bytes) -> {
+            Map<String, Long> ends = new HashMap<>();
+            new TreeMap<>(DiskCopy.of(node.disk()).files()).forEach((path, bytes) -> {
                 String folder = path.getName(1).toString();
                 // A discarded tail expires, and raises no hazard.
                 boolean stays = !folder.endsWith("-delete") && !folder.contains(".discarded");
                 if (path.toString().endsWith(".log") && folder.startsWith("topic-") && stays) {
                     String partition = folder.replaceFirst("\\..*", "");
-                    Records.each(ByteBuffer.wrap(bytes), it -> stored.add(new Stored(partition, it.content())));
+                    long base = Long.parseLong(path.getFileName().toString().replace(".log", ""));
+                    if (!upToGap || !folder.equals(partition) || ends.getOrDefault(folder, base) == base) {
+                        long end = Records.each(
+                                ByteBuffer.wrap(bytes), it -> stored.add(new Stored(partition, it.content())));
+                        ends.put(folder, Math.max(base, end));
+                    }
                 }
             });
         }
