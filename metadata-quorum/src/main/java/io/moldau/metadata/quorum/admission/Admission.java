@@ -265,6 +265,9 @@ public final class Admission implements AutoCloseable {
             if (theirs.getHasLog()) {
                 addressedAsVoter();
             }
+            if (FormerQuorum.isProbe(theirs)) {
+                ownStatus.witnessed("a recovered controller looks for a former voter at its address");
+            }
             learnOfRecovery(theirs, /* compared= */ true, memberState());
             ControllerStatus own = status(memberState());
             if (!isSuperseded()
@@ -504,7 +507,8 @@ public final class Admission implements AutoCloseable {
                 && state.hasMetadata()
                 && surveys.isIdle()
                 && clones.isIdle()
-                && !recovery().unfinished();
+                && !recovery().unfinished()
+                && !(state.leading() && FormerQuorum.isRecent(recovery(), time.milliseconds()));
     }
 
     private void step(@Nullable MemberState state) throws IOException {

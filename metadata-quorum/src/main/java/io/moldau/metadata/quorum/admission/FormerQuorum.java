@@ -28,8 +28,11 @@ import java.util.stream.Stream;
 ///
 /// Sends nothing itself. Owned by the admission's thread.
 final class FormerQuorum {
-    private static final long UNFINISHED_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long FINISHED_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+    /// Less than a controller with an empty disk listens before it founds a cluster.
+    private static final long RECENT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long LATER_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long RECENT_MS = TimeUnit.DAYS.toMillis(7);
     /// Later the addresses are likely to be somebody else's.
     private static final long NOTIFY_MS = TimeUnit.DAYS.toMillis(30);
 
@@ -66,7 +69,7 @@ final class FormerQuorum {
 
     FormerQuorum(Hazards hazards, long nowNanos) {
         this.hazards = hazards;
-        this.askedNanos = nowNanos - FINISHED_INTERVAL_NANOS;
+        this.askedNanos = nowNanos - LATER_INTERVAL_NANOS;
     }
 
     void poll(long nowNanos) {
@@ -79,10 +82,16 @@ final class FormerQuorum {
         });
     }
 
+    /// Whether former controllers are likely to return yet.
+    static boolean isRecent(MetadataRecovery recovery, long nowMs) {
+        return recovery.unfinished()
+                || (!recovery.formerControllers().isEmpty() && nowMs - recovery.timestampMs() < RECENT_MS);
+    }
+
     /// Where to ask for former voters now: at their old addresses, and at those in the settings.
     List<PeerAddress> due(
             MetadataRecovery recovery, MemberState state, AdmissionSettings settings, long nowNanos, long nowMs) {
-        long interval = recovery.unfinished() ? UNFINISHED_INTERVAL_NANOS : FINISHED_INTERVAL_NANOS;
+        long interval = isRecent(recovery, nowMs) ? RECENT_INTERVAL_NANOS : LATER_INTERVAL_NANOS;
         if (!state.leading()
                 || recovery.formerControllers().isEmpty()
                 || nowNanos - askedNanos < interval

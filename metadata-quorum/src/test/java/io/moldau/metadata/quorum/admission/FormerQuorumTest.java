@@ -10,6 +10,7 @@ import io.moldau.metadata.controller.TestImages;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.MetadataRecovery;
 import io.moldau.metadata.message.ControllerStatus;
+import io.moldau.metadata.record.EndpointRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.RegisterBrokerRecord;
 import java.util.List;
@@ -91,6 +92,16 @@ class FormerQuorumTest {
         assertThat(hazards.all()).hasSize(1);
         former.poll(nanos(60));
         assertThat(hazards.all()).isEmpty();
+    }
+
+    @Test
+    void formerAddressesAreProbedOftenForAWeekAfterAFinishedRecovery() {
+        var former = List.of(EndpointRecord.newBuilder().setHost("former").build());
+        var finished = new MetadataRecovery(List.of(FORMER), 1, 1, 0, former, List.of(), false);
+
+        assertThat(FormerQuorum.isRecent(finished, TimeUnit.DAYS.toMillis(6))).isTrue();
+        assertThat(FormerQuorum.isRecent(finished, TimeUnit.DAYS.toMillis(8))).isFalse();
+        assertThat(FormerQuorum.isRecent(RECOVERY, TimeUnit.DAYS.toMillis(8))).isTrue();
     }
 
     @Test

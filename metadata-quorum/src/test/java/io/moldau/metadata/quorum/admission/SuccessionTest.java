@@ -10,6 +10,7 @@ import io.moldau.common.hazard.Hazards;
 import io.moldau.metadata.controller.TestImages;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.MetadataRecovery;
+import io.moldau.metadata.message.ControllerStatus;
 import io.moldau.metadata.quorum.Voter;
 import io.moldau.metadata.quorum.transport.InMemoryRaftNetwork;
 import io.moldau.metadata.quorum.transport.RaftMessage;
@@ -26,6 +27,8 @@ import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// An original voter on host 1, and a controller on host 2 that was recovered from its directory.
 class SuccessionTest {
@@ -151,6 +154,30 @@ class SuccessionTest {
                                 .anyMatch(it -> it.getBrokersCount() == 2));
                 assertThat(restarted.isSuperseded()).isFalse();
             }
+        }
+    }
+
+    /// The whole status follows only when all probes have ended, and fixed voters ignore its address.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aProbeKeepsAnEmptyFormerControllerFromFounding(boolean fixed) throws IOException {
+        var voters =
+                List.of(new Voter(1, Uuid.ZERO, address(1).host(), address(1).port()));
+        var settings = new AdmissionSettings(
+                1, folder.resolve("empty"), address(1), fixed ? voters : List.of(), List.of(), true, 1_500, "");
+        var own = Objects.requireNonNull(hazards.get(1));
+        try (Admission empty = Admission.start(settings, network.from(1), time, own, faults)) {
+            empty.listening();
+            var recovered = ControllerStatus.newBuilder().setCurrentTerm(1_000);
+            empty.onStatus(FormerQuorum.probe(recovered.build()).toByteString().asReadOnlyByteBuffer())
+                    .join();
+
+            Await.until("a decision", () -> {
+                time.advanceMillis(1_000);
+                return own.count(Hazard.QUORUM_NOT_FOUNDED) > 0 || empty.isFounder();
+            });
+
+            assertThat(empty.isFounder()).isFalse();
         }
     }
 
