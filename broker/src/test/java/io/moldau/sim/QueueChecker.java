@@ -145,7 +145,8 @@ final class QueueChecker {
         } else if (!Checks.isInternal(id)) {
             of(id).look(clocks.nowMs());
             if (!of(id).isHeld) {
-                of(id).heldFrom = Math.max(of(id).heldFrom, cluster.checks().deletions().highestStart(id));
+                of(id).heldFrom =
+                        Math.max(of(id).heldFrom, cluster.checks().deletions().highestStart(id));
                 of(id).compactedBelow = of(id).size();
             }
         }

@@ -101,7 +101,7 @@ public final class SharePartitions implements AutoCloseable {
                     failure == null
                             ? new ApiException(
                                     Errors.COORDINATOR_NOT_AVAILABLE,
-                                    "the share coordinator has not returned the group's state")
+                                    "the group's state waits for the share coordinator, or for a search in the tier")
                             : new ApiException(failure.error(), String.valueOf(failure.message())));
         }
     }

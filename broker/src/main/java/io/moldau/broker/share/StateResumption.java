@@ -72,7 +72,9 @@ final class StateResumption {
     private long divergenceInTier(WriterPosition writer, long end) throws IOException {
         DivergenceSearch search = divergence;
         if (search == null) {
-            LOG.info("A work queue waits to compare its state with the tier after an unclean election key={}", key);
+            LOG.info(
+                    "A work queue waits to compare its state with the tier, since records may have been lost key={}",
+                    key);
             search = new DivergenceSearch(writer.epochs().latestEpoch(), end);
             divergence = search;
         }
