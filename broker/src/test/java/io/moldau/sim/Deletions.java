@@ -72,10 +72,8 @@ final class Deletions {
         MetadataImage image = cluster.checks().metadata().image();
         // The metadata has the start of a tier and of absent replicas. `replicas.md` states that a recovery can lose
         // it.
-        boolean mayBeLost = LostQuorum.isIn(cluster.seed())
-                && cluster.restore() == null
-                && (image.history().recovery().isNone() || image.isRecoveryUnfinished());
-        if (!mayBeLost && image.topics().partition(id.topicId(), id.partition()) instanceof PartitionRegistration now) {
+        if (!LostQuorum.mayLoseChanges(cluster)
+                && image.topics().partition(id.topicId(), id.partition()) instanceof PartitionRegistration now) {
             int end = cluster.checks().commits().history(id).size();
             of(id).acknowledged.add(new Acknowledged(offset, now.leaderEpoch(), end));
         }

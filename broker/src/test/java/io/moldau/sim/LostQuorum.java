@@ -48,6 +48,14 @@ final class LostQuorum {
         return SeedFamily.LOST_QUORUM.isIn(seed);
     }
 
+    /// Whether a recovery is to come or unfinished, so that a change of the metadata may not last.
+    static boolean mayLoseChanges(SimulatedCluster cluster) {
+        MetadataImage image = cluster.checks().metadata().image();
+        return isIn(cluster.seed())
+                && cluster.restore() == null
+                && (image.history().recovery().isNone() || image.isRecoveryUnfinished());
+    }
+
     void start() {
         after(4_000 + random.nextInt(1_000 * (cluster.faultSeconds() - 4)), this::recover);
     }

@@ -428,8 +428,8 @@ final class SimulatedAdmin extends SimulatedClient {
                 && error == Errors.INVALID_REQUEST
                 && cluster().checks().metadata().image().isRecoveryUnfinished();
         boolean waitsForRestore = error == Errors.POLICY_VIOLATION
-                && cluster().restore() != null
-                && !(task instanceof Task.StartRestore || task instanceof Task.FinishRestore);
+                && cluster().checks().metadata().image().backups().isRestoring()
+                && !(task instanceof Task.StartRestore);
         if (error == Errors.NONE || alsoFine.contains(error) || waitsForRecovery || waitsForRestore) {
             tasks.removeFirst();
             next();
@@ -438,6 +438,13 @@ final class SimulatedAdmin extends SimulatedClient {
         switch (error) {
             case NOT_CONTROLLER, NETWORK_EXCEPTION, REQUEST_TIMED_OUT, BROKER_NOT_AVAILABLE ->
                 controller = (controller + 1) % cluster().scenario().controllers();
+            // A replaced controller may not know that the restore is open.
+            case POLICY_VIOLATION -> {
+                if (cluster().restore() == null || task instanceof Task.StartRestore) {
+                    cluster().fail(task + " was answered " + error, null);
+                }
+                controller = (controller + 1) % cluster().scenario().controllers();
+            }
             // Too few brokers are there at the moment.
             case INVALID_REPLICATION_FACTOR -> endSecondDrain();
             default -> cluster().fail(task + " was answered " + error, null);

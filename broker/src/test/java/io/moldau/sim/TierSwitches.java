@@ -49,7 +49,8 @@ final class TierSwitches {
     private void later(Runnable step) {
         long nanos = random.nextLong(TimeUnit.SECONDS.toNanos(cluster.faultSeconds()) / 3);
         cluster.scheduler().after(nanos, null, "tier switch", () -> {
-            if (cluster.clients().areStarted()) {
+            // `tiered-storage.md` states that metadata from before the first upload loses the tier.
+            if (cluster.clients().areStarted() && !LostQuorum.mayLoseChanges(cluster)) {
                 step.run();
             } else {
                 later(step);
