@@ -372,9 +372,20 @@ final class FollowerAppends {
             if (from < log.view().logEndOffset()) {
                 partition.services.replication().truncations().keep(log, from, term);
             }
-            log.truncateTo(offset);
+            if (isEmpty() && !partition.tier().pointer().hasRecords() && hasOpenTransaction()) {
+                // The leader's history may have their markers below this offset, where no fetch would bring them.
+                // The producer state of a tiered log may be from its tier, and is then right.
+                log.truncateFullyAndStartAt(offset);
+            } else {
+                log.truncateTo(offset);
+            }
             afterCut();
         });
+    }
+
+    /// Loads the log, unlike its count of them.
+    private boolean hasOpenTransaction() {
+        return log.activeProducers().stream().anyMatch(it -> it.currentTransactionStartOffset() >= 0);
     }
 
     void startAgainAsFollower(FollowerTerm term, long offset, FollowerCallback callback) {

@@ -137,8 +137,8 @@ final class ReplicaFetcher {
         /// Whether its records are known to be of the same history as those of this term's leader.
         private boolean compared;
 
-        /// Whether the partition has ever had an unclean election.
-        private boolean hadUncleanElection;
+        /// The partition's, 0 if it has had no unclean election.
+        private int uncleanEpoch;
 
         /// Of a response that was discarded. The leader sends it again only if the position is repeated.
         private long discardedHighWatermark = -1;
@@ -170,11 +170,11 @@ final class ReplicaFetcher {
                 return false;
             }
             // An empty log has no epoch that could show another history, in which it has deleted these offsets.
-            return state.lastFetchedEpoch() < 0
-                    ? (hadUncleanElection || term.leaderEpoch() >= EpochGenerations.MIN_SKIP)
-                            && state.fetchOffset() > 0
-                            && isEmpty()
-                    : EpochGenerations.differ(state.lastFetchedEpoch(), term.leaderEpoch());
+            int epoch = state.lastFetchedEpoch();
+            boolean mayHaveOtherHistory = (uncleanEpoch > 0 && epoch < uncleanEpoch)
+                    || (epoch < 0 && term.leaderEpoch() >= EpochGenerations.MIN_SKIP);
+            return (mayHaveOtherHistory && state.fetchOffset() > 0 && isEmpty())
+                    || EpochGenerations.differ(epoch, term.leaderEpoch());
         }
 
         private boolean isEmpty() {
@@ -284,7 +284,7 @@ final class ReplicaFetcher {
             }
             var now = new Followed(key, partition, new FollowerTerm(leaderId, leaderEpoch));
             now.compared = inSync;
-            now.hadUncleanElection = registration.uncleanEpoch() > 0;
+            now.uncleanEpoch = registration.uncleanEpoch();
             now.caughtUp = inSync;
             followed.put(key, now);
             partition.positionAsFollower(

@@ -71,30 +71,40 @@ class DeletedEpochsTest {
     }
 
     /// An empty log has no epoch, and its start would later delete what the unclean leader has written below it.
-    @Test
-    void anEmptiedLogIsCopiedAgainAfterAnUncleanElection() {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 3})
+    void anEmptiedLogIsCopiedAgainAfterAnUncleanElection(int leadersStart) {
         theFirstLeadsAloneAfterOneRecord();
         cluster.lead(1, List.of(1));
         cluster.settle();
         produce(1, true, "in a transaction");
         broker(1).produce("lost in the election");
         cluster.settle();
+        broker(1).partition().log().roll();
         broker(1).partition().deleteRecordsBefore(Partition.UP_TO_HIGH_WATERMARK);
         broker(1).partition().log().deleteOldSegments(cluster.time.milliseconds());
         broker(1).flush();
         broker(1).checkpoint();
         broker(1).crash(false);
+        // Loading drops the epoch.
+        broker(1).restart();
+        cluster.settle();
+        assertThat(broker(1).partition().log().activeProducers()).hasSize(1);
+        broker(1).crash(false);
         broker(2).restart();
         cluster.leadUncleanly(2);
         cluster.settle();
         List.of("a", "b", "c").forEach(broker(2)::produce);
+        cluster.settle();
+        broker(2).partition().deleteRecordsBefore(leadersStart);
 
         broker(1).restart();
         cluster.pass(2_000);
         cluster.lead(1, List.of(1, 2));
         cluster.pass(1_000);
 
-        assertThat(broker(1).values()).containsExactly("committed", "a", "b", "c");
+        assertThat(broker(1).values())
+                .isEqualTo(List.of("committed", "a", "b", "c").subList(leadersStart, 4));
         assertThat(broker(1).partition().lastStableOffset()).isEqualTo(4);
     }
 
