@@ -118,7 +118,9 @@ final class Backups {
                 if (checked.add(cut)) {
                     cluster.log().note(null, "cut checked", "");
                 }
-                if (choice.nextInt(++candidates) == 0) {
+                // While a clock is behind, a write that timed out and its successor can get the same time.
+                boolean canBeNamed = store.find(cut.source(), cut.timeMs()).equals(cut);
+                if (canBeNamed && choice.nextInt(++candidates) == 0) {
                     RestoredCut stored = RestoredCut.of(cluster, snapshot, cut);
                     toRestore = choice.nextBoolean() ? stored : stored.withStalePartitions(choice);
                 }
