@@ -11,8 +11,8 @@ import java.nio.ByteBuffer;
 final class BatchOrder {
 
     /// The producer and first sequence of a batch that has not been validated.
-    record Sent(long producerId, int sequence) {
-        private static final Sent NOT_IDEMPOTENT = new Sent(RecordBatch.NO_PRODUCER_ID, -1);
+    record Sent(long producerId, int epoch, int sequence) {
+        private static final Sent NOT_IDEMPOTENT = new Sent(RecordBatch.NO_PRODUCER_ID, -1, -1);
 
         static Sent of(ByteBuffer batches) {
             int at = batches.position();
@@ -20,6 +20,7 @@ final class BatchOrder {
                             && batches.get(at + RecordBatch.MAGIC_OFFSET) == RecordBatch.MAGIC_V2
                     ? new Sent(
                             batches.getLong(at + RecordBatch.PRODUCER_ID_OFFSET),
+                            batches.getShort(at + RecordBatch.PRODUCER_EPOCH_OFFSET),
                             batches.getInt(at + RecordBatch.BASE_SEQUENCE_OFFSET))
                     : NOT_IDEMPOTENT;
         }
@@ -89,7 +90,8 @@ final class BatchOrder {
         } catch (ApiException e) {
             return e.error();
         }
-        boolean mayOvertake = switch (sequences.placeOf(batch.producerId(), partition.id, batch.sequence(), now())) {
+        boolean mayOvertake = switch (sequences.placeOf(
+                batch.producerId(), batch.epoch(), partition.id, batch.sequence(), now())) {
             case BEHIND_REJECTED -> true;
             case RETRY -> false;
             // A producer retries only from its earliest batch, so one rejection shows whether this is that.
@@ -137,7 +139,7 @@ final class BatchOrder {
     }
 
     private void rememberSequence(Sent batch) {
-        sequences.rejected(batch.producerId(), partition.topicPartition(), batch.sequence(), now());
+        sequences.rejected(batch.producerId(), batch.epoch(), partition.topicPartition(), batch.sequence(), now());
     }
 
     private long now() {

@@ -266,9 +266,10 @@ public final class PartitionRegistry implements AutoCloseable {
                 ? deleted.name()
                 : topicName;
         if (name == null) {
-            sequences.rejected(batch.producerId(), topicId, partition, batch.sequence(), now);
+            sequences.rejected(batch.producerId(), batch.epoch(), topicId, partition, batch.sequence(), now);
         } else {
-            sequences.rejected(batch.producerId(), new TopicPartition(name, partition), batch.sequence(), now);
+            sequences.rejected(
+                    batch.producerId(), batch.epoch(), new TopicPartition(name, partition), batch.sequence(), now);
         }
     }
 

@@ -31,8 +31,9 @@ final class RejectedSequences {
         RETRY
     }
 
+    /// @param epoch of the producer, whose sequences begin again in each
     /// @param topicHash of the name or id, since a client may send 32 kB as a name
-    private record Key(long producerId, long topicHash, int partition) {}
+    private record Key(long producerId, int epoch, long topicHash, int partition) {}
 
     private record Rejection(int sequence, long nanos) {}
 
@@ -40,13 +41,13 @@ final class RejectedSequences {
     private volatile long latestNanos;
     private volatile int size;
 
-    void rejected(long producerId, TopicPartition partition, int sequence, long nowNanos) {
-        add(new Key(producerId, hash(partition.topic()), partition.partition()), sequence, nowNanos);
+    void rejected(long producerId, int epoch, TopicPartition partition, int sequence, long nowNanos) {
+        add(new Key(producerId, epoch, hash(partition.topic()), partition.partition()), sequence, nowNanos);
     }
 
     /// For a request with a topic id that the node does not know yet.
-    void rejected(long producerId, Uuid topicId, int partition, int sequence, long nowNanos) {
-        add(new Key(producerId, hash(topicId), partition), sequence, nowNanos);
+    void rejected(long producerId, int epoch, Uuid topicId, int partition, int sequence, long nowNanos) {
+        add(new Key(producerId, epoch, hash(topicId), partition), sequence, nowNanos);
     }
 
     private synchronized void add(Key key, int sequence, long nowNanos) {
@@ -85,9 +86,9 @@ final class RejectedSequences {
     }
 
     /// The caller records the batch if it rejects it too, so a producer that gave up the earlier one needs one retry.
-    synchronized Place placeOf(long producerId, TopicIdPartition partition, int sequence, long nowNanos) {
-        var byName = new Key(producerId, hash(partition.topic()), partition.partition());
-        var byId = new Key(producerId, hash(partition.topicId()), partition.partition());
+    synchronized Place placeOf(long producerId, int epoch, TopicIdPartition partition, int sequence, long nowNanos) {
+        var byName = new Key(producerId, epoch, hash(partition.topic()), partition.partition());
+        var byId = new Key(producerId, epoch, hash(partition.topicId()), partition.partition());
         Place first = placeBehind(rejections.remove(byId), sequence, nowNanos);
         Place second = placeBehind(rejections.remove(byName), sequence, nowNanos);
         size = rejections.size();

@@ -28,45 +28,52 @@ class RejectedSequencesTest {
         "3, 2147483640, RETRY"
     })
     void onlyALaterSequenceOvertakes(int rejected, int next, Place place) {
-        sequences.rejected(7, NAME, rejected, 0);
+        sequences.rejected(7, 0, NAME, rejected, 0);
 
-        assertThat(sequences.placeOf(7, PARTITION, next, 0)).isEqualTo(place);
+        assertThat(sequences.placeOf(7, 0, PARTITION, next, 0)).isEqualTo(place);
+    }
+
+    @Test
+    void aLowerSequenceOfTheNextEpochIsNoRetry() {
+        sequences.rejected(7, 0, PARTITION.topicPartition(), 500, 0);
+
+        assertThat(sequences.placeOf(7, 1, PARTITION, 1, 0)).isEqualTo(Place.UNKNOWN);
     }
 
     @Test
     void batchesBehindARetryPassUntilTheNextRejection() {
-        sequences.rejected(7, NAME, 5, 0);
+        sequences.rejected(7, 0, NAME, 5, 0);
 
-        assertThat(sequences.placeOf(7, PARTITION, 5, 0)).isEqualTo(Place.RETRY);
-        assertThat(sequences.placeOf(7, PARTITION, 6, 0)).isEqualTo(Place.RETRY);
-        sequences.rejected(7, PARTITION.topicId(), NAME.partition(), 6, 0);
-        assertThat(sequences.placeOf(7, PARTITION, 7, 0)).isEqualTo(Place.BEHIND_REJECTED);
+        assertThat(sequences.placeOf(7, 0, PARTITION, 5, 0)).isEqualTo(Place.RETRY);
+        assertThat(sequences.placeOf(7, 0, PARTITION, 6, 0)).isEqualTo(Place.RETRY);
+        sequences.rejected(7, 0, PARTITION.topicId(), NAME.partition(), 6, 0);
+        assertThat(sequences.placeOf(7, 0, PARTITION, 7, 0)).isEqualTo(Place.BEHIND_REJECTED);
     }
 
     @Test
     void aRejectionOfAnUnknownTopicIdCountsOnceTheTopicExists() {
-        sequences.rejected(7, PARTITION.topicId(), NAME.partition(), 0, 0);
+        sequences.rejected(7, 0, PARTITION.topicId(), NAME.partition(), 0, 0);
 
-        assertThat(sequences.placeOf(8, PARTITION, 1, 0)).isEqualTo(Place.UNKNOWN);
-        assertThat(sequences.placeOf(7, PARTITION, 1, 0)).isEqualTo(Place.BEHIND_REJECTED);
+        assertThat(sequences.placeOf(8, 0, PARTITION, 1, 0)).isEqualTo(Place.UNKNOWN);
+        assertThat(sequences.placeOf(7, 0, PARTITION, 1, 0)).isEqualTo(Place.BEHIND_REJECTED);
     }
 
     @Test
     void topicsWithTheSameHashCodeAreKeptApart() {
         var first = new TopicIdPartition(new Uuid(5, 1), new TopicPartition("Aa", 0));
         var second = new TopicIdPartition(new Uuid(5, 2), new TopicPartition("BB", 0));
-        sequences.rejected(7, first.topicPartition(), 0, 0);
+        sequences.rejected(7, 0, first.topicPartition(), 0, 0);
 
-        assertThat(sequences.placeOf(7, second, 1, 0)).isEqualTo(Place.UNKNOWN);
-        assertThat(sequences.placeOf(7, first, 1, 0)).isEqualTo(Place.BEHIND_REJECTED);
+        assertThat(sequences.placeOf(7, 0, second, 1, 0)).isEqualTo(Place.UNKNOWN);
+        assertThat(sequences.placeOf(7, 0, first, 1, 0)).isEqualTo(Place.BEHIND_REJECTED);
     }
 
     @Test
     void rejectionsExpire() {
-        sequences.rejected(7, NAME, 0, 0);
-        sequences.rejected(8, NAME, 0, 1);
+        sequences.rejected(7, 0, NAME, 0, 0);
+        sequences.rejected(8, 0, NAME, 0, 1);
 
-        assertThat(sequences.placeOf(7, PARTITION, 1, KEPT_NANOS)).isEqualTo(Place.UNKNOWN);
+        assertThat(sequences.placeOf(7, 0, PARTITION, 1, KEPT_NANOS)).isEqualTo(Place.UNKNOWN);
         assertThat(sequences.any(KEPT_NANOS)).isTrue();
         assertThat(sequences.any(KEPT_NANOS + 1)).isFalse();
         assertThat(sequences.size()).isZero();
@@ -75,12 +82,12 @@ class RejectedSequencesTest {
     @Test
     void theOldestAreEvicted() {
         for (int producer = 0; producer <= MOST; producer++) {
-            sequences.rejected(producer, NAME, 0, 0);
+            sequences.rejected(producer, 0, NAME, 0, 0);
         }
 
         assertThat(sequences.size()).isEqualTo(MOST);
         assertThat(sequences.hasSpace()).isFalse();
-        assertThat(sequences.placeOf(0, PARTITION, 1, 0)).isEqualTo(Place.UNKNOWN);
-        assertThat(sequences.placeOf(1, PARTITION, 1, 0)).isEqualTo(Place.BEHIND_REJECTED);
+        assertThat(sequences.placeOf(0, 0, PARTITION, 1, 0)).isEqualTo(Place.UNKNOWN);
+        assertThat(sequences.placeOf(1, 0, PARTITION, 1, 0)).isEqualTo(Place.BEHIND_REJECTED);
     }
 }
