@@ -266,7 +266,8 @@ public final class Admission implements AutoCloseable {
                 addressedAsVoter();
             }
             if (FormerQuorum.isProbe(theirs)) {
-                ownStatus.witnessed("a recovered controller looks for a former voter at its address");
+                ownStatus.witnessed("the recovered controller "
+                        + theirs.getController().getControllerId() + " looks for a former voter at its address");
             }
             learnOfRecovery(theirs, /* compared= */ true, memberState());
             ControllerStatus own = status(memberState());
