@@ -372,9 +372,10 @@ final class FollowerAppends {
             if (from < log.view().logEndOffset()) {
                 partition.services.replication().truncations().keep(log, from, term);
             }
-            if (isEmpty() && !partition.tier().pointer().hasRecords() && hasOpenTransaction()) {
+            TierPointer tier = partition.tier().pointer();
+            boolean hasTiersProducers = tier.hasRecords() && tier.endOffset() == log.logEndOffset();
+            if (isEmpty() && !hasTiersProducers && hasOpenTransaction()) {
                 // The leader's history may have their markers below this offset, where no fetch would bring them.
-                // The producer state of a tiered log may be from its tier, and is then right.
                 log.truncateFullyAndStartAt(offset);
             } else {
                 log.truncateTo(offset);
