@@ -105,7 +105,7 @@ final class Restore {
     private void opened() {
         if (!open) {
             open = true;
-            cluster.log().note(null, cut.stale().isEmpty() ? "restored" : "restored with stale", cut.stale());
+            cluster.log().note(null, "restored", "stale partitions: " + cut.stale());
             // The cut lacks a topic that was in the trash, or not created yet.
             cluster.createMissingTopics();
             cluster.clients().start();
