@@ -79,8 +79,7 @@ final class Balancer {
     private boolean planning;
     private boolean applying;
 
-    /// False while the metadata may have moves that [#running] lacks.
-    /// When the metadata was last searched for moves; null before the first search.
+    /// As of the last search for moves; null while the metadata may have moves that [#running] lacks.
     private @Nullable TrashImage trashAtSearch;
 
     private long quietFromMs;
