@@ -16,10 +16,11 @@ import io.moldau.wire.message.ListOffsetsResponseData;
 import io.moldau.wire.protocol.ApiKey;
 import io.moldau.wire.protocol.BufferRecords;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -162,7 +163,7 @@ final class SimulatedConsumer extends SimulatedClient {
 
     private void readCommitted(ByteBuffer bytes, @Nullable List<AbortedTransaction> aborted) {
         long from = position;
-        List<Long> contents = new ArrayList<>();
+        Map<Long, Long> contents = new LinkedHashMap<>();
         // They come in the order of their ends.
         var left = new PriorityQueue<>(Comparator.comparingLong(AbortedTransaction::firstOffset));
         if (aborted != null) {
@@ -185,7 +186,7 @@ final class SimulatedConsumer extends SimulatedClient {
             if (found.offset() >= position) {
                 position = found.offset() + 1;
                 if (isVisible) {
-                    contents.add(found.content());
+                    contents.put(found.offset(), found.content());
                 }
             }
         });

@@ -70,6 +70,12 @@ final class TransactionChecker {
         /// How it ends, once a marker was seen that counts.
         private @Nullable Boolean committed;
 
+        /// In a restored cluster: the cut has none of its records, and may lack its coordinator's state.
+        private boolean mayBeUnknown;
+
+        /// Whether a leader's last stable offset has passed it while it was open.
+        private boolean wasPassed;
+
         private Span(long producerId, int first) {
             this.producerId = producerId;
             this.first = first;
@@ -151,6 +157,13 @@ final class TransactionChecker {
             transactions.put(copy.number, copy);
         }
         cut.ends().forEach((id, end) -> inherit(id, original.log(id), end));
+        if (cut.isStale(TransactionsTopic.NAME)) {
+            cut.starts().forEach((id, start) -> {
+                for (Span span : log(id).open.values()) {
+                    span.mayBeUnknown = firstRecord(id, span, start) > span.last;
+                }
+            });
+        }
     }
 
     private void inherit(TopicIdPartition id, Log original, int end) {
@@ -426,6 +439,7 @@ final class TransactionChecker {
             if (!span.isOpenBelow(highWatermark)) {
                 continue;
             }
+            span.wasPassed |= lastStable > Math.max(span.last, logStart);
             if (span.first < deleted && lastStable > span.first) {
                 // A replica that has started at the leader's log start knows only the records from there on.
                 if (lastStable <= deleted) {
@@ -471,9 +485,11 @@ final class TransactionChecker {
     }
 
     /// Somebody who reads committed records has read from one offset to another.
-    void consumed(TopicIdPartition id, long from, long to, List<Long> contents) {
+    ///
+    /// @param contents by offset, since a retry that was stored twice has the same content
+    void consumed(TopicIdPartition id, long from, long to, Map<Long, Long> contents) {
         Log log = log(id);
-        List<Long> expected = new ArrayList<>();
+        Map<Long, Long> expected = new LinkedHashMap<>();
         for (long offset = from; offset < to; offset++) {
             if (offset >= log.entries.size()) {
                 fail("somebody read " + id.topicPartition() + " at " + offset + ", which is not committed");
@@ -485,10 +501,10 @@ final class TransactionChecker {
                 fail("somebody read " + id.topicPartition() + " at " + offset + ", which is of the open transaction "
                         + span.transactions);
             }
-            boolean isRead = expected.size() < contents.size() && contents.get(expected.size()) == entry.content();
+            boolean isRead = contents.containsKey(offset);
             if (outcome(id, (int) offset) == Outcome.VISIBLE
                     && (isRead || !cluster.checks().tables().isRemovable(id, offset))) {
-                expected.add(entry.content());
+                expected.put(offset, entry.content());
             }
         }
         if (!expected.equals(contents)) {
@@ -505,8 +521,10 @@ final class TransactionChecker {
     String complaint() {
         for (var entry : logs.entrySet()) {
             for (Span span : entry.getValue().open.values()) {
-                return "a transaction hangs in " + entry.getKey().topicPartition() + " at " + span.first + ": "
-                        + span.transactions;
+                if (!(span.mayBeUnknown && span.wasPassed)) {
+                    return "a transaction hangs in " + entry.getKey().topicPartition() + " at " + span.first + ": "
+                            + span.transactions;
+                }
             }
         }
         return null;
