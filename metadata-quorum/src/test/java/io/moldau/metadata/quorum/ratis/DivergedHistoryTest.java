@@ -41,7 +41,9 @@ class DivergedHistoryTest {
                                 "raft.server.log.purge.preservation.log.num", "0",
                                 "raft.server.log.segment.size.max", "2KB"))
                 .founded();
-        quorum.stop(IDS);
+        // One voter may begin an election during the stop. The others could then elect a leader in that term, but no
+        // restored pair that includes this voter could.
+        stopInTerm(IDS, leaderTerm() + 10);
         for (int id : IDS) {
             quorum.backUp(id);
         }
@@ -413,11 +415,15 @@ class DivergedHistoryTest {
 
     /// As after split votes, so that the next election is for that term.
     private void restartInTerm(List<Integer> ids, long term) throws IOException {
+        stopInTerm(ids, term - 1);
+        quorum.start(ids);
+    }
+
+    private void stopInTerm(List<Integer> ids, long term) throws IOException {
         quorum.stop(ids);
         for (int id : ids) {
-            quorum.open(id).voteMark().write(new VoteMark.Vote(term - 1, ""));
+            quorum.open(id).voteMark().write(new VoteMark.Vote(term, ""));
         }
-        quorum.start(ids);
     }
 
     private long leaderTerm() throws Exception {
