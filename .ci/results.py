@@ -9,7 +9,9 @@ from xml.etree import ElementTree
 # The generator is built before the test filter, so its tests run in every part.
 UNFILTERED = "io.moldau.wire.generator."
 FAILURE_TAGS = ("failure", "error", "flakyFailure", "flakyError")
-DETAIL_LINES = 8
+DETAIL_LINES = 16
+# Without these the lines that are printed reach the test's own frame, also in the trace of a timeout.
+LIBRARY_FRAMES = ("at java.base/", "at org.junit.", "at io.moldau.testing.Await.")
 # The suites judge their skipped tests by a list.
 SUITES = ("kafka-suite", "librdkafka-suite")
 # Outside CI these also run without root or containers.
@@ -55,7 +57,7 @@ class Part:
 
 def details(outcome: ElementTree.Element) -> list[str]:
     text = (outcome.text or "").strip() or outcome.get("message", "")
-    return [line[:300] for line in text.splitlines()]
+    return [line[:300] for line in text.splitlines() if not line.strip().startswith(LIBRARY_FRAMES)]
 
 
 def read(folder: Path) -> Part:
