@@ -26,6 +26,9 @@ public final class FollowerPosition {
     /// Whether the high watermark waits for it; kept by [LeaderState].
     boolean counts;
 
+    /// Whether the controller has rejected it for the ISR since the last periodic check; kept by [LeaderState].
+    boolean rejected;
+
     // Kept by AbsentFollowers.
     /// Whether its broker or its directory was down at the last check.
     boolean down;

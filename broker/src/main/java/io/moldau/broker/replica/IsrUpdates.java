@@ -153,15 +153,11 @@ final class IsrUpdates {
         partition.mailbox.submit(() -> {
             if (partition.role() instanceof Role.Leader(LeaderState state, int epoch, int leader)
                     && epoch == leaderEpoch) {
-                // What was just refused is not asked for again before something new is known.
-                boolean withdrawn = state.isWithdrawing();
                 partition.raise(
                         state.onProposalAccepted(
                                 partitionEpoch, isr, partition.services.time().nanoseconds()),
                         true);
-                if (!withdrawn) {
-                    proposeExpansion(state);
-                }
+                proposeExpansion(state);
             }
         });
     }

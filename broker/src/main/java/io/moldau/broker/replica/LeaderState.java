@@ -302,8 +302,11 @@ public final class LeaderState {
     }
 
     /// Looks again at those who are about to join: one that has fallen back or may not join is waited
-    /// for no longer. Returns the high watermark.
+    /// for no longer, and one that the controller rejected may be proposed again. Returns the high watermark.
     public long onTick(long nowNanos, long maxLagNanos, Eligibility eligibility) {
+        for (FollowerPosition position : positions) {
+            position.rejected = false;
+        }
         joining.removeIf(broker -> {
             FollowerPosition position = followers.get(broker);
             return position == null
@@ -321,7 +324,9 @@ public final class LeaderState {
         if (proposed != null || isr.contains(brokerId) || position == null || withholds(brokerId)) {
             return null;
         }
-        if (position.logEndOffset() < highWatermark
+        // Each rejection costs a metadata write for the withdrawal, and a follower can fetch every millisecond.
+        if (position.rejected
+                || position.logEndOffset() < highWatermark
                 || position.logEndOffset() < epochStartOffset
                 || !eligibility.isEligible(brokerId, position.brokerEpoch())) {
             return null;
@@ -423,11 +428,6 @@ public final class LeaderState {
         return proposal(isr);
     }
 
-    /// Whether the controller is asked to keep the committed ISR.
-    public boolean isWithdrawing() {
-        return withdrawing;
-    }
-
     /// The proposal made on this partition epoch is given up; the committed ISR stands. Returns the
     /// high watermark.
     public long onProposalRejected(int basePartitionEpoch) {
@@ -441,6 +441,9 @@ public final class LeaderState {
     private void forgetProposal(boolean refused) {
         if (proposed != null && refused) {
             joining.removeAll(proposed); // the controller knows something that we do not: wait for nobody
+            for (FollowerPosition position : positions) {
+                position.rejected |= proposed.contains(position.brokerId()) && !isInSync(position.brokerId());
+            }
         }
         proposed = null;
         withdrawing = false;

@@ -195,6 +195,24 @@ class LeaderStateTest {
     }
 
     @Test
+    void aRejectedFollowerIsProposedAgainOnlyAfterTheNextCheck() {
+        var state = leader(List.of(1, 2, 3), List.of(1), 10, 10);
+        fetch(state, 2, 10, 1);
+        assertThat(ids(state.proposeExpansion(2, ALL))).containsExactly(1, 2);
+        assertThat(ids(state.withdraw(3))).containsExactly(1);
+        state.onProposalAccepted(4, List.of(1), 2);
+
+        fetch(state, 2, 10, 3);
+        fetch(state, 3, 10, 3);
+        assertThat(state.proposeExpansion(2, ALL)).isNull();
+        assertThat(ids(state.proposeAnyExpansion(3, LAG, ALL))).containsExactly(1, 3);
+        state.onProposalAccepted(5, List.of(1, 3), 4);
+
+        state.onTick(5, LAG, ALL);
+        assertThat(ids(state.proposeExpansion(2, ALL))).containsExactly(1, 2, 3);
+    }
+
+    @Test
     void aMemberProposedToLeaveCountsUntilTheControllerHasAgreed() {
         var state = leader(List.of(1, 2), List.of(1, 2), 10, 5);
         fetch(state, 2, 5, 1);
