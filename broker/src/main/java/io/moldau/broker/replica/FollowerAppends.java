@@ -372,16 +372,19 @@ final class FollowerAppends {
             if (from < log.view().logEndOffset()) {
                 partition.services.replication().truncations().keep(log, from, term);
             }
-            TierPointer tier = partition.tier().pointer();
-            boolean hasTiersProducers = tier.hasRecords() && tier.endOffset() == log.logEndOffset();
-            if (isEmpty() && !hasTiersProducers && hasOpenTransaction()) {
+            log.truncateTo(isIdleAtTierEnd() ? log.logEndOffset() : offset);
+            if (isEmpty() && hasOpenTransaction()) {
                 // The leader's history may have their markers below this offset, where no fetch would bring them.
                 log.truncateFullyAndStartAt(offset);
-            } else {
-                log.truncateTo(offset);
             }
             afterCut();
         });
+    }
+
+    /// Such a log keeps its place, so that it can join the ISR while the store is down.
+    private boolean isIdleAtTierEnd() {
+        TierPointer tier = partition.tier().pointer();
+        return isEmpty() && tier.hasRecords() && tier.endOffset() == log.logEndOffset() && !hasOpenTransaction();
     }
 
     /// Loads the log, unlike its count of them.

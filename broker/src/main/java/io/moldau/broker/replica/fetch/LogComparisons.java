@@ -10,6 +10,7 @@ import io.moldau.log.LogSlice;
 import io.moldau.log.LogView;
 import io.moldau.log.ReadOutcome;
 import io.moldau.log.storage.StorageException;
+import io.moldau.metadata.image.TierPointer;
 import io.moldau.wire.message.FetchRequestData;
 import io.moldau.wire.message.FetchRequestData.FetchPartition;
 import io.moldau.wire.message.FetchRequestData.FetchTopic;
@@ -83,18 +84,22 @@ final class LogComparisons implements AutoCloseable {
     }
 
     /// A log that shares no batch with the leader's proves nothing by its start either. It would join the ISR
-    /// without the leader's earlier records, so it starts where the leader does, unless the tier has them.
+    /// without the leader's earlier records and their transactions, so it starts where the partition does.
     private void truncate(Job job, long offset) {
         Partition partition = job.partition();
-        if (offset > partition.log().view().logStartOffset()
-                || offset <= partition.tier().pointer().endOffset()) {
+        if (offset > partition.log().view().logStartOffset()) {
             partition.truncateOtherHistory(job.term(), offset, job.callback());
+            return;
+        }
+        TierPointer tier = partition.tier().pointer();
+        if (offset <= tier.endOffset()) {
+            partition.truncateOtherHistory(job.term(), Math.min(offset, tier.startOffset()), job.callback());
             return;
         }
         fetch(job, offset - 1, data -> {
             long start = switch (Errors.forCode(data.errorCode())) {
                 case NONE, OFFSET_OUT_OF_RANGE -> Math.clamp(data.logStartOffset(), 0, offset);
-                case OFFSET_MOVED_TO_TIERED_STORAGE -> offset;
+                case OFFSET_MOVED_TO_TIERED_STORAGE -> tier.startOffset();
                 case Errors error -> throw new ApiException(error);
             };
             services.background().execute(() -> partition.truncateOtherHistory(job.term(), start, job.callback()));

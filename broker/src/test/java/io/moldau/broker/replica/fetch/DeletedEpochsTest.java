@@ -74,37 +74,78 @@ class DeletedEpochsTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 3})
     void anEmptiedLogIsCopiedAgainAfterAnUncleanElection(int leadersStart) {
+        theFirstIsEmptiedAtOffset3AndTheSecondElected(true);
+        List.of("a", "b", "c").forEach(broker(2)::produce);
+        cluster.settle();
+        broker(2).partition().deleteRecordsBefore(leadersStart);
+
+        theFirstReturnsAndLeads();
+
+        assertThat(broker(1).values())
+                .isEqualTo(List.of("committed", "a", "b", "c").subList(leadersStart, 4));
+        assertThat(broker(1).partition().lastStableOffset()).isEqualTo(4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4})
+    void anEmptiedLogKeepsNoTransactionBelowTheTiersEnd(int tierEnd) {
+        theFirstIsEmptiedAtOffset3AndTheSecondElected(true);
+        List.of("a", "b", "c").forEach(broker(2)::produce);
+        theSecondUploadsUpTo(tierEnd);
+
+        theFirstReturnsAndLeads();
+
+        assertThat(broker(1).partition().lastStableOffset()).isEqualTo(4);
+    }
+
+    @Test
+    void anEmptiedLogLearnsOfATransactionBelowItsStart() {
+        theFirstIsEmptiedAtOffset3AndTheSecondElected(false);
+        produce(2, true, "undecided");
+        List.of("b", "c").forEach(broker(2)::produce);
+        theSecondUploadsUpTo(4);
+
+        theFirstReturnsAndLeads();
+
+        assertThat(broker(1).partition().lastStableOffset()).isOne();
+    }
+
+    /// The usual state of an idle tiered partition. Neither broker has a store here.
+    @Test
+    void anEmptiedLogAtTheTiersEndNeedsNoStore() {
+        theFirstIsEmptiedAtOffset3AndTheSecondElected(false);
+        List.of("a", "b", "c").forEach(broker(2)::produce);
+        theSecondUploadsUpTo(3);
+        broker(2).partition().log().advanceLogStartOffset(3);
+
+        theFirstReturnsAndLeads();
+
+        assertThat(broker(1).values()).containsExactly("c");
+    }
+
+    @Test
+    void aLogThatSharesNoBatchKeepsNoTransactionFromBelowItsStart() {
         theFirstLeadsAloneAfterOneRecord();
         cluster.lead(1, List.of(1));
         cluster.settle();
         produce(1, true, "in a transaction");
+        broker(1).partition().log().roll();
         broker(1).produce("lost in the election");
         cluster.settle();
-        broker(1).partition().log().roll();
-        broker(1).partition().deleteRecordsBefore(Partition.UP_TO_HIGH_WATERMARK);
-        broker(1).partition().log().deleteOldSegments(cluster.time.milliseconds());
+        broker(1).partition().deleteRecordsBefore(2);
         broker(1).flush();
         broker(1).checkpoint();
-        broker(1).crash(false);
-        // Loading drops the epoch.
-        broker(1).restart();
-        cluster.settle();
-        assertThat(broker(1).partition().log().activeProducers()).hasSize(1);
         broker(1).crash(false);
         broker(2).restart();
         cluster.leadUncleanly(2);
         cluster.settle();
         List.of("a", "b", "c").forEach(broker(2)::produce);
         cluster.settle();
-        broker(2).partition().deleteRecordsBefore(leadersStart);
+        broker(2).partition().deleteRecordsBefore(2);
 
-        broker(1).restart();
-        cluster.pass(2_000);
-        cluster.lead(1, List.of(1, 2));
-        cluster.pass(1_000);
+        theFirstReturnsAndLeads();
 
-        assertThat(broker(1).values())
-                .isEqualTo(List.of("committed", "a", "b", "c").subList(leadersStart, 4));
+        assertThat(broker(1).values()).containsExactly("b", "c");
         assertThat(broker(1).partition().lastStableOffset()).isEqualTo(4);
     }
 
@@ -162,6 +203,46 @@ class DeletedEpochsTest {
         produce(1, false, "once");
 
         assertThat(broker(1).partition().logEndOffset()).isOne();
+    }
+
+    private void theSecondUploadsUpTo(long tierEnd) {
+        cluster.settle();
+        var forever = new RetentionPolicy(-1, -1, false, 0);
+        var pointer = new TierPointer(1, 0, tierEnd, cluster.partitionState().leaderEpoch(), 100, "manifest");
+        cluster.tier = new TierSettings(true, true, false, forever, forever, Map.of(0, pointer));
+        cluster.lead(2, List.of(2));
+        cluster.settle();
+    }
+
+    private void theFirstReturnsAndLeads() {
+        broker(1).restart();
+        cluster.pass(2_000);
+        assertThat(cluster.partitionState().isr()).contains(1);
+        cluster.lead(1, List.of(1, 2));
+        cluster.pass(1_000);
+    }
+
+    private void theFirstIsEmptiedAtOffset3AndTheSecondElected(boolean inATransaction) {
+        theFirstLeadsAloneAfterOneRecord();
+        cluster.lead(1, List.of(1));
+        cluster.settle();
+        produce(1, inATransaction, "deleted");
+        broker(1).produce("lost in the election");
+        cluster.settle();
+        broker(1).partition().log().roll();
+        broker(1).partition().deleteRecordsBefore(Partition.UP_TO_HIGH_WATERMARK);
+        broker(1).partition().log().deleteOldSegments(cluster.time.milliseconds());
+        broker(1).flush();
+        broker(1).checkpoint();
+        broker(1).crash(false);
+        // Loading drops the epoch.
+        broker(1).restart();
+        cluster.settle();
+        assertThat(broker(1).partition().log().activeProducers()).hasSize(1);
+        broker(1).crash(false);
+        broker(2).restart();
+        cluster.leadUncleanly(2);
+        cluster.settle();
     }
 
     private void theFirstLeadsAloneAfterOneRecord() {
