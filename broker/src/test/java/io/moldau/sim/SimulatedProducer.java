@@ -33,6 +33,9 @@ final class SimulatedProducer extends SimulatedClient {
     private static final class Batch {
         private final int firstSequence;
         private final int count;
+        /// Of its first attempt: real clients repeat it, and a renamed topic recognizes a retry by that.
+        private long timestamp;
+
         private boolean inFlight;
         private boolean sentBefore;
         private boolean sentAgain;
@@ -181,6 +184,7 @@ final class SimulatedProducer extends SimulatedClient {
                 batch.sentAgain = again;
                 batch.sentBefore = true;
                 if (!again) {
+                    batch.timestamp = milliseconds() - cluster().scenario().recordAgeMs();
                     before(lane, batch).forEach(earlier -> earlier.laterSent++);
                 }
                 send(lane, batch, registration.leader());
@@ -230,7 +234,7 @@ final class SimulatedProducer extends SimulatedClient {
 
     private ByteBuffer bytes(Lane lane, Batch batch) {
         var builder = new BatchBuilder().producer(producerId, (short) 0, batch.firstSequence);
-        long timestamp = milliseconds() - cluster().scenario().recordAgeMs();
+        long timestamp = batch.timestamp;
         for (int i = 0; i < batch.count; i++) {
             int sequence = lane.base + batch.firstSequence + i;
             byte[] value = Payload.of(number, sequence, padding);
