@@ -247,8 +247,14 @@ final class Tiering {
                 || key.contains("/position-")
                 || predatesRecovery(key)
                 || (Deletions.isIn(cluster.seed()) && awaitsCommit(key))
+                || (Compaction.isIn(cluster.seed()) && isOfCompletePiece(key))
                 || referenced.values().stream().anyMatch(keys -> keys.contains(key)));
         return left;
+    }
+
+    /// Replicas compact differently, and a leader keeps another one's piece that ends with a batch unlike its own.
+    private boolean isOfCompletePiece(String key) {
+        return store.keys().containsAll(Pieces.keys(key.substring(0, Math.max(0, key.lastIndexOf('.')))));
     }
 
     /// A failed upload stays until the next commit or leader. If its records are deleted, none may follow.

@@ -73,8 +73,9 @@ final class OrphanPieces {
         known.keySet().retainAll(Set.copyOf(kept));
         if (kept.size() > reported) {
             LOG.warn(
-                    "The store has records that this log lacks, as after a restore of older metadata. They stay until"
-                            + " the log start passes their offsets partition={} pieces={} first={}",
+                    "The store has batches that this log lacks: older metadata was restored, or replicas compacted"
+                            + " differently before the topic was tiered. They stay until the log start passes their"
+                            + " offsets partition={} pieces={} first={}",
                     partition.topicPartition(),
                     kept.size(),
                     Pieces.recordsKey(kept.getFirst()));
