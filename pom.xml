@@ -69,7 +69,7 @@
     <ratis.version>3.3.1</ratis.version>
     <protobuf.version>4.37.1</protobuf.version>
     <protobuf.plugin.version>5.1.14</protobuf.plugin.version>
-    <pcollections.version>5.0.0</pcollections.version>
+    <pcollections.version>6.0.0</pcollections.version>
     <re2j.version>1.9</re2j.version>
     <zstd.version>1.6.0-3</zstd.version>
     <lz4.version>1.17.1</lz4.version>
@@ -79,10 +79,10 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <picocli.version>4.7.7</picocli.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <nimbus.version>10.11.1</nimbus.version>
+    <nimbus.version>11.0</nimbus.version>
     <aws.version>2.61.10</aws.version>
     <jackson.version>3.3.1</jackson.version>
-    <javapoet.version>0.23.0</javapoet.version>
+    <javapoet.version>0.24.0</javapoet.version>
     <junit.version>5.14.5</junit.version> <!-- not 6: moldau-junit is compiled against it, and must work with both -->
     <junit4.version>4.13.2</junit4.version> <!-- one of Kafka's tests asserts by it -->
     <assertj.version>3.27.7</assertj.version>
@@ -91,7 +91,7 @@
     <archunit.version>1.5.1</archunit.version>
     <jol.version>0.17</jol.version>
     <testcontainers.version>2.0.5</testcontainers.version>
-    <kubernetes.version>27.0.1</kubernetes.version> <!-- of the client whose classes hold the schema of Kubernetes 1.36 -->
+    <kubernetes.version>28.0.0</kubernetes.version> <!-- of the client whose classes hold the schema of Kubernetes -->
     <japicmp.version>1.1.0</japicmp.version>
     <!-- Of the projects in docker/tests/src/test/projects. -->
     <junit6.version>6.1.3</junit6.version>
