@@ -440,8 +440,8 @@ public final class Partition {
             log.updateConfig(topicSettings.log());
             if (logStartOffset() != start) {
                 changed(0);
-                completeLowWaits();
             }
+            completeLowWaits();
             if (role instanceof Role.Leader(LeaderState state, int epoch, int leader)) {
                 raise(state.onMinInsyncReplicas(minInsyncReplicas()), true);
                 raise(state.onDurable(flushes.durableEnd()), true);
@@ -789,10 +789,9 @@ public final class Partition {
                     Errors.OFFSET_OUT_OF_RANGE,
                     "offset " + offset + " of " + topicPartition() + " is above its high watermark " + committed);
         }
-        if (settings.tier().enabled()) {
-            if (to > logStartOffset()) {
-                tier().deleteBefore(leaderEpoch, to);
-            }
+        boolean tiered = settings.tier().enabled();
+        tier().deleteBefore(leaderEpoch, to);
+        if (tiered) {
             return to;
         }
         try {

@@ -1,5 +1,6 @@
 package io.moldau.broker.replica;
 
+import io.moldau.broker.config.TierSettings;
 import io.moldau.broker.replica.Partition.FollowerFetch;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
@@ -357,9 +358,26 @@ public record PartitionTier(Partition partition) {
         return elected != null && elected.equals(partition.blockedElection);
     }
 
-    /// The low watermark rises when the new log start offset is committed.
+    /// The low watermark rises when the new log start offset is committed. Does nothing without a tier.
     void deleteBefore(int leaderEpoch, long offset) {
-        remote().deleteBefore(partition, leaderEpoch, offset);
+        boolean hasTier = partition.settings().tier().enabled() || switchedOff() != null;
+        if (hasTier && offset > lowestStart()) {
+            remote().deleteBefore(partition, leaderEpoch, offset);
+        }
+    }
+
+    /// The log start, or the earlier one that applies if the tier is switched on again.
+    long lowestStart() {
+        long start = partition.logStartOffset();
+        return switchedOff() instanceof TierPointer tier ? Math.min(tier.startOffset(), start) : start;
+    }
+
+    /// A tier that is switched off, and whose records the leader has yet to delete.
+    private @Nullable TierPointer switchedOff() {
+        TierSettings settings = partition.settings().tier();
+        TierPointer tier = settings.pointers().get(partition.topicPartition().partition());
+        boolean mayReturn = !settings.enabled() && tier != null && tier.hasRecords();
+        return mayReturn && partition.services.remote().get() != null ? tier : null;
     }
 
     /// Whether the log has this offset in the store only.
