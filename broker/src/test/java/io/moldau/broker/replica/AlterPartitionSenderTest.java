@@ -179,9 +179,11 @@ class AlterPartitionSenderTest {
         assertThat(state.maximalIsr()).as("it may have been taken").containsExactly(1, 2);
         answer(1, Errors.NONE, 0, List.of(1), 4);
         assertThat(state.maximalIsr()).containsExactly(1);
-        assertThat(asked).as("nothing new is known").hasSize(2);
         fetch(0, 2);
-        assertThat(asked).as("asked again at the next fetch").hasSize(3);
+        assertThat(asked).as("nothing new is known").hasSize(2);
+        partitions.checkFollowers();
+        pass(1);
+        assertThat(asked).as("proposed again at the next check").hasSize(3);
         assertThat(asked.get(2).request().getTopics(0).getPartitions(0).getPartitionEpoch())
                 .isEqualTo(4);
     }
