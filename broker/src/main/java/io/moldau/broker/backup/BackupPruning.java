@@ -7,7 +7,6 @@ import io.moldau.log.store.StoreException;
 import io.moldau.log.store.StoreException.Kind;
 import io.moldau.metadata.message.SavedChain;
 import io.moldau.metadata.message.SavedCut;
-import io.moldau.metadata.message.SavedRange;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -191,25 +190,12 @@ public record BackupPruning(BackupStore store, String source, int maxObjects) {
 
     /// The older cuts may be the only ones that can be restored.
     private void requireComplete(CutName newest, ListedRange range) throws StoreException {
-        for (SavedChain chain : store.read(newest).getChainsList()) {
-            String prefix = BackupStore.prefix(source, chain);
-            if (range.overlaps(prefix)) {
-                store.forEachPiece(
-                        prefix, chain, chain.getStartOffset(), _ -> true, piece -> requireListed(prefix, piece, range));
-            }
-        }
-    }
-
-    private static void requireListed(String prefix, SavedRange piece, ListedRange range) throws StoreException {
-        String name = prefix + piece.getName();
-        String records = Pieces.recordsKey(name);
-        String index = Pieces.indexKey(name);
-        if ((range.covers(records) && range.sizes().getOrDefault(records, -1L) != piece.getBytes())
-                || (range.covers(index) && !range.sizes().containsKey(index))) {
+        List<MissingPieces.Piece> missing = new MissingPieces(store, source).within(range, store.read(newest));
+        if (!missing.isEmpty()) {
             throw new StoreException(
                     Kind.CORRUPT,
-                    "Nothing was pruned: the piece '" + name + "' of the newest cut is missing or truncated."
-                            + " Run 'moldau backup create --full' first.");
+                    "Nothing was pruned: the piece '" + missing.getFirst().name()
+                            + "' of the newest cut is missing or truncated. Run 'moldau backup create --full' first.");
         }
     }
 

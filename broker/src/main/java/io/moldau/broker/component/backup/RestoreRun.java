@@ -3,6 +3,7 @@ package io.moldau.broker.component.backup;
 import io.moldau.broker.backup.BackupStore;
 import io.moldau.broker.backup.CutGaps;
 import io.moldau.broker.backup.CutName;
+import io.moldau.broker.backup.MissingPieces;
 import io.moldau.broker.backup.RivalCuts;
 import io.moldau.broker.backup.SourceLineage;
 import io.moldau.common.ApiException;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,8 +63,10 @@ public record RestoreRun(BackupContext context, RestoreRecord state) {
                 throw new ApiException(
                         Errors.UNKNOWN_TOPIC_OR_PARTITION, "The cut has no topic to exclude for " + unknown + ".");
             }
-            CutGaps gaps = CutGaps.of(name, withoutExcluded(found, state));
+            SavedCut wanted = withoutExcluded(found, state);
+            CutGaps gaps = CutGaps.of(name, wanted);
             requireAcceptedGaps(name, gaps);
+            requirePieces(name, wanted);
             writeLineage(name);
             context.pin(name).write(found, context.level());
             return List.of(AdvanceRestoreRequest.newBuilder()
@@ -141,6 +145,34 @@ public record RestoreRun(BackupContext context, RestoreRecord state) {
                 Errors.POLICY_VIOLATION,
                 gaps.describe() + " Restore it as it is with --at " + Instant.ofEpochMilli(name.timeMs()) + alternative
                         + ". " + gaps.consequences());
+    }
+
+    /// Once it has begun, a restore waits for a missing piece until all nodes are emptied.
+    private void requirePieces(CutName name, SavedCut cut) throws StoreException {
+        List<MissingPieces.Piece> missing;
+        try {
+            missing = new MissingPieces(context.store(), name.source()).of(cut);
+        } catch (StoreException e) {
+            if (e.kind() != StoreException.Kind.DENIED && e.kind() != StoreException.Kind.MISCONFIGURED) {
+                throw e;
+            }
+            // The restore itself does not list the pieces.
+            LOG.warn("Cannot check the cut's pieces before the restore reason=\"{}\"", e.getMessage());
+            return;
+        }
+        if (missing.isEmpty()) {
+            return;
+        }
+        Set<Id> topicIds = missing.stream().map(MissingPieces.Piece::topicId).collect(Collectors.toSet());
+        List<String> topics = cut.getTopicsList().stream()
+                .filter(topic -> topicIds.contains(topic.getId()))
+                .map(SavedTopic::getName)
+                .toList();
+        throw new ApiException(
+                Errors.POLICY_VIOLATION,
+                "The piece '" + missing.getFirst().name() + "' is missing or truncated. Put it back, choose another cut"
+                        + " with --at, or use --exclude for the topics that lack pieces: " + String.join(", ", topics)
+                        + ".");
     }
 
     /// Begins another request if the last is full, and returns the size of the last with these records.

@@ -16,6 +16,7 @@ import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Map;
@@ -86,7 +87,7 @@ class LoadingBackupIT {
     }
 
     @Test
-    void aMissingObjectIsReportedAndLeavesNoMemoryReserved() throws Exception {
+    void aMissingPieceIsRefusedAndACorruptOneLeavesNoMemoryReserved() throws Exception {
         Path piece;
         try (Stream<Path> files = Files.walk(folder.resolve("backups"))) {
             piece = files.min(Comparator.comparingLong(
@@ -97,14 +98,20 @@ class LoadingBackupIT {
         // The backup's share then holds fewer chunks than there are lanes.
         var memory = new MemoryBudget(64 * MIB, 256 * MIB);
         try (Node _ = start("restored", NodeServices.real().withMemory(memory))) {
+            String name = piece.getFileName().toString();
             assertThat(moldau("backup restore").output())
-                    .contains(piece.getFileName().toString());
+                    .contains(name.replace(".log", ""), "lack pieces: orders.", "Nothing was changed");
+
+            byte[] corrupt = Files.readAllBytes(away);
+            corrupt[corrupt.length / 2] ^= 1;
+            Files.write(piece, corrupt);
+            assertThat(moldau("backup restore").output()).contains(name);
 
             Await.until(
                     "the status names the way out",
                     Duration.ofSeconds(60),
                     () -> moldau("backup status").output().contains("empty data directories"));
-            Files.move(away, piece);
+            Files.move(away, piece, StandardCopyOption.ATOMIC_MOVE);
             awaitRestore();
             assertThat(memory.share(MemoryUse.BACKUP).used()).isZero();
         }
