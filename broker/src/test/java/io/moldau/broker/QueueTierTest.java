@@ -10,9 +10,12 @@ import io.moldau.common.hazard.Hazard;
 import io.moldau.common.memory.MemoryShare;
 import io.moldau.common.memory.MemoryUse;
 import io.moldau.testing.Await;
+import io.moldau.testing.LiveFiles;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +53,54 @@ class QueueTierTest {
     @ValueSource(booleans = {false, true})
     void aQueueFindsADivergenceThatIsOnlyInTheTier(boolean expired) throws Exception {
         try (var it = new QueueCluster(directory, 1)) {
+            List<String> jobs = divergeWhileTheCoordinatorIsDown(it);
+            if (expired) {
+                it.set(ConfigResource.Type.TOPIC, JOBS, "retention.bytes", "1");
+            }
+
+            it.nodes.begin(2);
+
+            if (expired) {
+                Await.until(
+                        "the queue's hold",
+                        () -> it.nodes.hazards(3).all().stream()
+                                .anyMatch(hazard -> hazard.kind() == Hazard.RETENTION_HELD
+                                        && hazard.subject().equals(JOBS)));
+            }
+            it.assertDelivers(JOBS, jobs);
+            if (expired) {
+                var partition = Objects.requireNonNull(it.nodes.node(3).view().broker())
+                        .partitions()
+                        .online(new TopicPartition(JOBS, 0));
+                Await.until("retention", () -> partition.logStartOffset() > 4);
+            }
+        }
+    }
+
+    @Test
+    @RunsIn(Part.CI)
+    void aQueueThatWaitsForTheTierIsReported() throws Exception {
+        try (var it = new QueueCluster(directory, 1)) {
+            List<String> jobs = divergeWhileTheCoordinatorIsDown(it);
+            Path unmounted = Files.move(directory.resolve("store"), directory.resolve("unmounted"));
+            var hazards = it.nodes.hazards(3);
+            it.nodes.begin(2);
+
+            try (var worker = it.worker(JOBS)) {
+                Await.until(
+                        "the hazard",
+                        () -> worker.poll(Duration.ofMillis(50)).isEmpty() && hazards.count(Hazard.QUEUE_STALLED) == 1);
+            }
+
+            assertThat(hazards.all()).anyMatch(hazard -> hazard.text().contains("gets no records of jobs-0"));
+            LiveFiles.mountAgain(unmounted, directory.resolve("store"));
+            it.assertDelivers(JOBS, jobs);
+            Await.until("no hazard", () -> hazards.count(Hazard.QUEUE_STALLED) == 0);
+        }
+    }
+
+    /// @return the jobs of the unclean leader
+    private static List<String> divergeWhileTheCoordinatorIsDown(QueueCluster it) throws Exception {
             it.addTieredBroker(2);
             it.addTieredBroker(3);
             it.nodes.start();
@@ -83,27 +134,7 @@ class QueueTierTest {
             it.send(JOBS, 0, jobs, 600_000, Map.of());
             var log = Objects.requireNonNull(it.nodes.node(3).logDirs().get(new TopicPartition(JOBS, 0)));
             Await.until("local deletion", () -> log.view().localLogStartOffset() > 4);
-            if (expired) {
-                it.set(ConfigResource.Type.TOPIC, JOBS, "retention.bytes", "1");
-            }
-
-            it.nodes.begin(2);
-
-            if (expired) {
-                Await.until(
-                        "the queue's hold",
-                        () -> it.nodes.hazards(3).all().stream()
-                                .anyMatch(hazard -> hazard.kind() == Hazard.RETENTION_HELD
-                                        && hazard.subject().equals(JOBS)));
-            }
-            it.assertDelivers(JOBS, jobs);
-            if (expired) {
-                var partition = Objects.requireNonNull(it.nodes.node(3).view().broker())
-                        .partitions()
-                        .online(new TopicPartition(JOBS, 0));
-                Await.until("retention", () -> partition.logStartOffset() > 4);
-            }
-        }
+        return jobs;
     }
 
     /// These need their prefetch to end before they are due, so their delay also covers a slow upload and join.

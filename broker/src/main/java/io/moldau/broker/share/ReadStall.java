@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// Since when a work queue's reads at one offset have failed. One writer at a time; any thread reads.
 final class ReadStall {
     /// Longer than a download or a repair usually takes.
-    private static final long HAZARD_NANOS = TimeUnit.SECONDS.toNanos(15);
+    static final long HAZARD_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     private record Failure(long offset, String reason, long oversizedEnd, long sinceNanos, long lastNanos) {}
 

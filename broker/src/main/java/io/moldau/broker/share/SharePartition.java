@@ -370,6 +370,12 @@ public final class SharePartition implements PartitionWatcher {
         return failure;
     }
 
+    /// The text of a hazard if its state has long been waiting for the log; otherwise null.
+    @Nullable
+    String describeLoadStall() {
+        return resumption.describeStall();
+    }
+
     // --- the state ---
 
     private void load() {
@@ -405,6 +411,7 @@ public final class SharePartition implements PartitionWatcher {
         try {
             resumed = resumption.resume(found, wantedSettings());
         } catch (IOException | ApiException | StorageException | MalformedMessageException e) {
+            resumption.failed(String.valueOf(e.getMessage()));
             loadLater(String.valueOf(e.getMessage()));
             return;
         }

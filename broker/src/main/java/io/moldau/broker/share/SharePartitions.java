@@ -178,14 +178,16 @@ public final class SharePartitions implements AutoCloseable {
         }
     }
 
-    /// For each work queue that is stalled in one of its partitions, the text of a hazard. To be called regularly.
+    /// For each group that is stalled in one of its partitions, the text of a hazard. To be called regularly.
     public Map<String, String> checkStalls() {
         var byGroup = new TreeMap<String, String>();
         all.forEach((key, share) -> {
             QueuePartition queue = share.queue();
-            String text = queue == null ? null : queue.checkStall();
+            String text = queue == null ? share.describeLoadStall() : queue.checkStall();
             if (text != null) {
                 byGroup.putIfAbsent(key.groupId(), text);
+            }
+            if (text != null && queue != null) {
                 // It makes no other write, and only a fenced one shows that its offsets were reset.
                 share.save();
             }

@@ -25,6 +25,10 @@ final class StateResumption {
     private final SharePartition.Services services;
 
     private volatile @Nullable DivergenceSearch divergence;
+    private volatile @Nullable Wait wait;
+
+    /// The first reason stays, because each change of a hazard is logged.
+    private record Wait(String reason, long sinceNanos) {}
 
     StateResumption(SharePartition.Key key, Partition partition, int leaderEpoch, SharePartition.Services services) {
         this.key = key;
@@ -56,7 +60,26 @@ final class StateResumption {
                 validEnd = Math.min(validEnd, divergenceInTier(writer, unverifiedEnd));
             }
         }
+        wait = null;
         return new Resumed(state, validEnd, WriterPosition.recent(epochs, leaderEpoch, logEnd));
+    }
+
+    /// [#resume] has failed, and will be called again.
+    void failed(String reason) {
+        if (wait == null) {
+            wait = new Wait(reason, services.time().nanoseconds());
+        }
+    }
+
+    /// The text of a hazard; null if there is no cause for one. Any thread.
+    @Nullable
+    String describeStall() {
+        Wait known = wait;
+        return known == null || services.time().nanoseconds() - known.sinceNanos() < ReadStall.HAZARD_NANOS
+                ? null
+                : "The share group '" + key.groupId() + "' gets no records of " + partition.topicPartition()
+                        + " until this broker has found its position in the log (" + known.reason()
+                        + "). Bring tiered storage online; this broker's log has details.";
     }
 
     /// Retention distrusts such a position once the log's epochs no longer reach back to it.
