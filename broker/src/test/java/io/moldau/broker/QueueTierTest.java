@@ -101,39 +101,39 @@ class QueueTierTest {
 
     /// @return the jobs of the unclean leader
     private static List<String> divergeWhileTheCoordinatorIsDown(QueueCluster it) throws Exception {
-            it.addTieredBroker(2);
-            it.addTieredBroker(3);
-            it.nodes.start();
-            it.admin
-                    .createTopics(List.of(
-                            new NewTopic("__share_group_state", Map.of(0, List.of(2))),
-                            new NewTopic("__consumer_offsets", Map.of(0, List.of(1)))))
-                    .all()
-                    .get();
-            it.create(
-                    JOBS,
-                    List.of(2, 3),
-                    Map.of(
-                            HEADERS,
-                            "true",
-                            "remote.storage.enable",
-                            "true",
-                            "local.retention.bytes",
-                            "1",
-                            "min.insync.replicas",
-                            "1",
-                            "unclean.leader.election.enable",
-                            "true"));
-            it.begin(JOBS);
-            it.nodes.stop(3);
-            it.send(JOBS, "lost-1", "lost-2", "lost-3");
-            it.assertDelivers(JOBS, List.of("lost-1", "lost-2", "lost-3"));
-            it.nodes.stop(2);
-            it.nodes.begin(3);
-            List<String> jobs = IntStream.range(0, 7).mapToObj(i -> "new-" + i).toList();
-            it.send(JOBS, 0, jobs, 600_000, Map.of());
-            var log = Objects.requireNonNull(it.nodes.node(3).logDirs().get(new TopicPartition(JOBS, 0)));
-            Await.until("local deletion", () -> log.view().localLogStartOffset() > 4);
+        it.addTieredBroker(2);
+        it.addTieredBroker(3);
+        it.nodes.start();
+        it.admin
+                .createTopics(List.of(
+                        new NewTopic("__share_group_state", Map.of(0, List.of(2))),
+                        new NewTopic("__consumer_offsets", Map.of(0, List.of(1)))))
+                .all()
+                .get();
+        it.create(
+                JOBS,
+                List.of(2, 3),
+                Map.of(
+                        HEADERS,
+                        "true",
+                        "remote.storage.enable",
+                        "true",
+                        "local.retention.bytes",
+                        "1",
+                        "min.insync.replicas",
+                        "1",
+                        "unclean.leader.election.enable",
+                        "true"));
+        it.begin(JOBS);
+        it.nodes.stop(3);
+        it.send(JOBS, "lost-1", "lost-2", "lost-3");
+        it.assertDelivers(JOBS, List.of("lost-1", "lost-2", "lost-3"));
+        it.nodes.stop(2);
+        it.nodes.begin(3);
+        List<String> jobs = IntStream.range(0, 7).mapToObj(i -> "new-" + i).toList();
+        it.send(JOBS, 0, jobs, 600_000, Map.of());
+        var log = Objects.requireNonNull(it.nodes.node(3).logDirs().get(new TopicPartition(JOBS, 0)));
+        Await.until("local deletion", () -> log.view().localLogStartOffset() > 4);
         return jobs;
     }
 

@@ -10,8 +10,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Compares a cut with a listing of its source. That finds missing and truncated pieces without reading their records.
-/// Every method blocks.
+/// Compares a cut with a listing of its source. That finds missing and truncated pieces without reading their
+/// records. Every method blocks.
 public record MissingPieces(BackupStore store, String source) {
     /// About 4 MiB of a broker's heap.
     private static final int MAX_OBJECTS = 20_000;
@@ -37,7 +37,8 @@ public record MissingPieces(BackupStore store, String source) {
             if (range.overlaps(prefix)) {
                 store.forEachPiece(prefix, chain, chain.getStartOffset(), _ -> true, piece -> {
                     if (lacks(range, prefix, piece)) {
-                        missing.putIfAbsent(chain.getTopicId(), new Piece(chain.getTopicId(), prefix + piece.getName()));
+                        missing.putIfAbsent(
+                                chain.getTopicId(), new Piece(chain.getTopicId(), prefix + piece.getName()));
                     }
                 });
             }
