@@ -423,6 +423,16 @@ class ExplanationTest {
     }
 
     @Test
+    void copiesThatExpireAreNoted() {
+        var nodes = List.of(
+                new Diagnosis.NodeAnswer("a", true, "", new Scraped("moldau_log_expiring_copies 2\n"), 0),
+                new Diagnosis.NodeAnswer("b", true, "", new Scraped("moldau_log_expiring_copies 0\n"), 0));
+        assertThat(Finding.text(Diagnosis.nodes(nodes)))
+                .contains("note: The node at a has 2 folders with truncated records")
+                .doesNotContain("node at b");
+    }
+
+    @Test
     void aFullDiskIsToldPlainly() {
         topic("orders", partition(1, List.of(1), List.of(1)));
         dirs.put(1, List.of(new LogDir("/d", "", 1000, 15, true, Map.of(FIRST, 3L))));

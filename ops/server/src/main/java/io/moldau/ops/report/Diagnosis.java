@@ -206,6 +206,7 @@ public final class Diagnosis {
             findings.addAll(dropped(node));
             findings.addAll(full(node));
             findings.addAll(uncleanable(node));
+            findings.addAll(expiringCopies(node));
             findings.addAll(BalanceFindings.of(node.metrics()));
             OptionalDouble openFiles = node.metrics().value("process_files_open_files");
             OptionalDouble mostFiles = node.metrics().value("process_files_max_files");
@@ -252,6 +253,19 @@ public final class Diagnosis {
             }
         });
         return findings;
+    }
+
+    /// Only a note, since any crash can leave one.
+    private static List<Finding> expiringCopies(NodeAnswer node) {
+        long folders =
+                Math.round(node.metrics().value("moldau_log_expiring_copies").orElse(0));
+        return folders == 0
+                ? List.of()
+                : List.of(Finding.note(
+                        "The node at " + node.url() + " has " + Words.count(folders, "folder")
+                                + " with truncated records or a replaced corrupt log. Each is deleted after a week.",
+                        "After a power loss or corruption they may hold the only copy of acknowledged records."
+                                + " The node's log names them, and 'moldau log dump' prints them."));
     }
 
     private static List<Finding> certificates(NodeAnswer node) {
