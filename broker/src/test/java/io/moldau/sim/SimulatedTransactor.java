@@ -381,7 +381,9 @@ final class SimulatedTransactor extends SimulatedClient {
                         checker.acknowledged(it, partition, produce.count());
                         step = null;
                         goOn();
-                    } else if (error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER && checker.isDeleted(it, partition)) {
+                    } else if (error == Errors.UNKNOWN_PRODUCER_ID
+                            ? Deletions.isIn(cluster().seed())
+                            : error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER && checker.isDeleted(it, partition)) {
                         failed("a batch", Errors.TRANSACTION_ABORTABLE);
                     } else {
                         failed("a batch", error);

@@ -39,28 +39,24 @@ final class LeaderAppender {
     private final LogContent content;
     private final LogSettings settings;
     private final LogProducers producers;
-    private final LogEpochs epochs;
     private final ActiveSegment activeSegment;
     private final BatchWriter writer;
     private final BatchValidator validator = new BatchValidator();
     private final RecordBatches batches = new RecordBatches();
     private @Nullable Supplier<Rename> findRename;
     private Rename rename = Rename.NONE;
-    private volatile int uncleanEpoch;
 
     LeaderAppender(
             LogHome home,
             LogContent content,
             LogSettings settings,
             LogProducers producers,
-            LogEpochs epochs,
             ActiveSegment activeSegment,
             BatchWriter writer) {
         this.home = home;
         this.content = content;
         this.settings = settings;
         this.producers = producers;
-        this.epochs = epochs;
         this.activeSegment = activeSegment;
         this.writer = writer;
     }
@@ -89,27 +85,18 @@ final class LeaderAppender {
         }
     }
 
-    void setUncleanEpoch(int leaderEpoch) {
-        uncleanEpoch = leaderEpoch;
-    }
-
     boolean mayKnowProducer(long producerId) {
         content.lock();
         try {
             content.opened();
-            return producers.states().knowsSince(producerId, rename().offset(), missedBelow());
+            return producers.states().knowsSince(producerId, rename().offset(), logStart());
         } finally {
             content.unlock();
         }
     }
 
-    /// The offset below which a producer may have batches that this log never had. It is 0 while the log reaches
-    /// back to an unclean election: a gap in a sequence may be a lost batch, whose transaction must not commit.
-    private long missedBelow() {
-        int unclean = uncleanEpoch;
-        return unclean > 0 && !epochs.history().beginsAfter(unclean)
-                ? 0
-                : content.state().view().logStartOffset();
+    private long logStart() {
+        return content.state().view().logStartOffset();
     }
 
     private Rename rename() {
@@ -180,7 +167,7 @@ final class LeaderAppender {
         if (batch.hasProducerId()) {
             var check = producers
                     .states()
-                    .check(batch, context.origin().isClient(), marker, context.transaction(), rename(), missedBelow());
+                    .check(batch, context.origin().isClient(), marker, context.transaction(), rename(), logStart());
             if (check instanceof SequenceCheck.Duplicate(long first, long last, long timestamp)) {
                 long appendTime = settings.rules().logAppendTime() ? timestamp : -1;
                 return new AppendOutcome.Duplicate(

@@ -96,7 +96,7 @@ public final class PartitionLog implements ScrubbedLog {
     private LeaderAppender leaderAppender() {
         var appender = leaderAppender;
         if (appender == null) {
-            appender = new LeaderAppender(home, content, settings, producers, epochs, activeSegment, writer());
+            appender = new LeaderAppender(home, content, settings, producers, activeSegment, writer());
             leaderAppender = appender;
         }
         return appender;
@@ -498,11 +498,6 @@ public final class PartitionLog implements ScrubbedLog {
                         endOffsetForEpoch(renamedEpoch - 1).offset(),
                         exact ? 0 : view().localLogStartOffset(),
                         deletedMs));
-    }
-
-    /// For a leader: batches that were acknowledged before this leader epoch may be lost.
-    public void setUncleanEpoch(int leaderEpoch) {
-        leaderAppender().setUncleanEpoch(leaderEpoch);
     }
 
     /// Writes an epoch without records to the epoch file, for a replica whose records are committed in it. Nothing

@@ -311,9 +311,6 @@ public final class Partition {
                         registration.history().renamedEpoch(),
                         registration.history().deletedMs());
             }
-            if (registration.uncleanEpoch() > 0) {
-                log.setUncleanEpoch(registration.uncleanEpoch());
-            }
             log.beginEpoch(registration.leaderEpoch());
             if (registration.replicas().size() > 1 && !prepareToCommitInherited(registration)) {
                 follow(registration.leaderEpoch(), PartitionRegistration.NO_LEADER, Errors.NOT_LEADER_OR_FOLLOWER);

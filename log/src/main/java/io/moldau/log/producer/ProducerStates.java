@@ -176,7 +176,7 @@ public final class ProducerStates {
     }
 
     /// A replica that has started at its leader's log start can have a producer's marker and none of its batches.
-    /// A producer that keeps its epoch, as librdkafka does, continues their sequence, and an error would end it.
+    /// A producer that keeps its epoch continues their sequence, which looks the same as after a lost batch.
     private static boolean mayLackBatches(ProducerEntry entry, long logStart) {
         return entry.batchCount() == 0 && logStart > 0;
     }
@@ -219,24 +219,31 @@ public final class ProducerStates {
                     ? null
                     : outOfOrder(batch, "a new epoch begins with sequence 0");
         }
-        return isInOrder(entry, first) || mayLackBatches(entry, logStart)
-                ? null
+        if (isInOrder(entry, first)) {
+            return null;
+        }
+        return mayLackBatches(entry, logStart)
+                ? needsNewEpoch(batch, "the log has only a marker of it")
                 : outOfOrder(batch, "the last sequence in the log is " + entry.lastSequence());
     }
 
     /// The producer's batches have left the log, which no longer shows under which name they were stored. In doubt,
-    /// a restart or a retry is stored: rejecting either ends librdkafka. So does an out-of-order error for a gap,
-    /// whereas clients recover from this one with a new epoch.
+    /// a restart or a retry is stored: rejecting either ends librdkafka.
     private static SequenceCheck.@Nullable Refused checkAfterRemovedBatches(ProducerEntry entry, RecordBatch batch) {
         int first = batch.baseSequence();
         boolean continuesOrRepeats = batch.producerEpoch() == entry.producerEpoch
                 && (isInOrder(entry, first) || entry.find(first, batch.lastSequence()) >= 0);
         return first == 0 || continuesOrRepeats
                 ? null
-                : new SequenceCheck.Refused(
-                        Errors.UNKNOWN_PRODUCER_ID,
-                        "Producer " + batch.producerId() + " sent sequence " + first + " after " + entry.lastSequence()
-                                + ", and its earlier batches have been deleted. It needs a new epoch");
+                : needsNewEpoch(batch, "its batches up to " + entry.lastSequence() + " have been deleted");
+    }
+
+    /// An out-of-order error ends librdkafka, whereas clients recover from this one.
+    private static SequenceCheck.Refused needsNewEpoch(RecordBatch batch, String reason) {
+        return new SequenceCheck.Refused(
+                Errors.UNKNOWN_PRODUCER_ID,
+                "Producer " + batch.producerId() + " sent sequence " + batch.baseSequence() + ", but " + reason
+                        + ". It needs a new epoch");
     }
 
     private static boolean isInOrder(ProducerEntry entry, int first) {

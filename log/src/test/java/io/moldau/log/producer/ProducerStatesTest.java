@@ -228,7 +228,7 @@ class ProducerStatesTest {
     }
 
     @Test
-    void afterOnlyAMarkerAnySequenceFollowsIfTheLogLacksItsStart() {
+    void afterOnlyAMarkerAGapNeedsANewEpochIfTheLogLacksItsStart() {
         end(0, true, 1);
         assertThat(error(send(0, 7, 1, true))).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
         assertThat(states.knowsSince(9, 0)).isTrue();
@@ -236,8 +236,8 @@ class ProducerStatesTest {
         logStart = 1;
 
         assertThat(states.knowsSince(9, 0, logStart)).isFalse();
-        assertThat(send(0, 7, 1, true)).isEqualTo(SequenceCheck.IN_ORDER);
-        assertThat(error(send(0, 9, 1, true))).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+        assertThat(error(send(0, 7, 1, true))).isEqualTo(Errors.UNKNOWN_PRODUCER_ID);
+        assertThat(send(1, 0, 1, true)).isEqualTo(SequenceCheck.IN_ORDER);
     }
 
     @Test
