@@ -137,6 +137,9 @@ final class ReplicaFetcher {
         /// Whether its records are known to be of the same history as those of this term's leader.
         private boolean compared;
 
+        /// Decided with each state, since other threads can empty the log at any time.
+        private boolean awaitsComparison;
+
         /// The partition's, 0 if it has had no unclean election.
         private int uncleanEpoch;
 
@@ -162,7 +165,7 @@ final class ReplicaFetcher {
         /// Its state if it fetches, else null.
         @Nullable
         FetcherState fetching() {
-            return state != null && state.phase() == Phase.FETCHING && !heldBack && !needsComparison() ? state : null;
+            return state != null && state.phase() == Phase.FETCHING && !heldBack && !awaitsComparison ? state : null;
         }
 
         boolean needsComparison() {
@@ -342,7 +345,8 @@ final class ReplicaFetcher {
         } else {
             backingOff.remove(it);
         }
-        if (it.needsComparison()) {
+        it.awaitsComparison = it.needsComparison();
+        if (it.awaitsComparison) {
             uncompared.add(it);
         } else if (!uncompared.isEmpty()) {
             uncompared.remove(it);
