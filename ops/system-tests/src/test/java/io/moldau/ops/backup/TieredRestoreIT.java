@@ -179,8 +179,10 @@ class TieredRestoreIT {
     @Test
     void aRestoreThatCannotFinishIsAHazardWhoseRemedyWorks() throws Exception {
         try (Stream<Path> files = Files.walk(folder.resolve("backups/data"))) {
-            Files.delete(files.max(Comparator.comparingLong(it -> it.toFile().length()))
-                    .orElseThrow());
+            // Corrupt, since a missing piece is refused before the restore begins.
+            Path piece = files.max(Comparator.comparingLong(it -> it.toFile().length()))
+                    .orElseThrow();
+            Files.write(piece, new byte[(int) Files.size(piece)]);
         }
         start("abandoned", 2, Map.of());
         moldau("backup restore --replicas 2").endedWith(1);
