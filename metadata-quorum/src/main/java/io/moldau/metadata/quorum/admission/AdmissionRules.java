@@ -192,7 +192,8 @@ final class AdmissionRules {
                 : "";
         return "No metadata log was found, but a cluster has existed: controller " + id(witness) + " reports that "
                 + witness.getEvidence() + ". Mount or restore the controllers' disks." + others
-                + " If the quorum has been recovered already, start this controller with --join of the recovered one."
+                + " If the quorum has been recovered already, start this controller with --join of the recovered one,"
+                + " and without controller.quorum.voters."
                 + " If they are lost, 'moldau quorum recover' makes a quorum from the brokers' copies of the metadata."
                 + " Only if the metadata is lost for good, " + command(OperatorOrder.FOUND, settings)
                 + " founds an empty cluster, which brokers with the old data do not join.";
