@@ -372,19 +372,14 @@ final class FollowerAppends {
             if (from < log.view().logEndOffset()) {
                 partition.services.replication().truncations().keep(log, from, term);
             }
-            log.truncateTo(isIdleAtTierEnd() ? log.logEndOffset() : offset);
+            log.truncateTo(offset);
             if (isEmpty() && hasOpenTransaction()) {
                 // The leader's history may have their markers below this offset, where no fetch would bring them.
-                log.truncateFullyAndStartAt(offset);
+                TierPointer tier = partition.tier().pointer();
+                log.truncateFullyAndStartAt(tier.hasRecords() ? Math.min(offset, tier.startOffset()) : offset);
             }
             afterCut();
         });
-    }
-
-    /// Such a log keeps its place, so that it can join the ISR while the store is down.
-    private boolean isIdleAtTierEnd() {
-        TierPointer tier = partition.tier().pointer();
-        return isEmpty() && tier.hasRecords() && tier.endOffset() == log.logEndOffset() && !hasOpenTransaction();
     }
 
     /// Loads the log, unlike its count of them.
@@ -460,6 +455,12 @@ final class FollowerAppends {
         } else if (from < view.logEndOffset() && mayBeCommitted) {
             guard.keepIfPossible(log, from);
         }
+    }
+
+    /// Inside the mailbox: all records of this log have been deleted from the partition, which starts at `offset`.
+    void skipTo(long offset) {
+        log.truncateFullyAndStartAt(offset);
+        afterCut();
     }
 
     /// Inside the mailbox.

@@ -92,15 +92,15 @@ final class LogComparisons implements AutoCloseable {
             return;
         }
         TierPointer tier = partition.tier().pointer();
-        if (offset <= tier.endOffset()) {
-            partition.truncateOtherHistory(job.term(), Math.min(offset, tier.startOffset()), job.callback());
-            return;
-        }
-        fetch(job, offset - 1, data -> {
-            long start = switch (Errors.forCode(data.errorCode())) {
-                case NONE, OFFSET_OUT_OF_RANGE -> Math.clamp(data.logStartOffset(), 0, offset);
-                case OFFSET_MOVED_TO_TIERED_STORAGE -> tier.startOffset();
-                case Errors error -> throw new ApiException(error);
+        boolean inTier = offset <= tier.endOffset();
+        fetch(job, inTier ? offset : offset - 1, data -> {
+            Errors error = Errors.forCode(data.errorCode());
+            // With no transaction open below it, a log in the tier keeps its place, which needs no store.
+            boolean stays = inTier && error == Errors.NONE && data.lastStableOffset() >= offset;
+            long start = switch (error) {
+                case NONE, OFFSET_OUT_OF_RANGE -> stays ? offset : Math.clamp(data.logStartOffset(), 0, offset);
+                case OFFSET_MOVED_TO_TIERED_STORAGE -> Math.min(offset, tier.startOffset());
+                default -> throw new ApiException(error);
             };
             services.background().execute(() -> partition.truncateOtherHistory(job.term(), start, job.callback()));
         });
