@@ -388,9 +388,10 @@ class TieredStorageTest {
         alter(topic, "remote.storage.enable", "false");
         await("the tier to be off", () -> offset(OffsetSpec.earliest()) > 30);
 
-        admin.deleteRecords(Map.of(ORDERS, RecordsToDelete.beforeOffset(before)))
-                .all()
-                .get();
+        var deletion = admin.deleteRecords(Map.of(ORDERS, RecordsToDelete.beforeOffset(before)));
+        var deleted =
+                Objects.requireNonNull(deletion.lowWatermarks().get(ORDERS)).get();
+        assertThat(deleted.lowWatermark()).isGreaterThan(30);
         alter(topic, "remote.storage.enable", "true");
 
         // The log gets a later change of its settings only after that one.

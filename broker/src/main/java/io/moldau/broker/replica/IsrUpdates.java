@@ -178,7 +178,7 @@ final class IsrUpdates {
 
     long lowWatermark() {
         return partition.role() instanceof Role.Leader(LeaderState state, int epoch, int leader)
-                ? state.lowWatermark(partition.tier().lowestStart(), eligibility)
+                ? state.lowWatermark(partition.logStartOffset(), eligibility)
                 : -1L;
     }
 }

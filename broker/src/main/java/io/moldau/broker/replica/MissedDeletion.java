@@ -1,6 +1,7 @@
 package io.moldau.broker.replica;
 
 import io.moldau.common.ApiException;
+import io.moldau.log.LogView;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.storage.StorageException;
 import io.moldau.metadata.partition.DeletedPrefix;
@@ -18,8 +19,17 @@ final class MissedDeletion {
 
     /// Inside the mailbox.
     static boolean isPending(Partition partition, PartitionRegistration elected) {
-        return elected.deleted().offset() > partition.log().view().logStartOffset()
+        return (elected.deleted().offset() > partition.log().view().logStartOffset()
+                        || endsBelowFormerTier(partition, elected))
                 && partition.deletionAppliedEpoch != elected.leaderEpoch();
+    }
+
+    /// The start of a tier that is switched off applies again when it is switched on, and would then delete what an
+    /// unclean leader has written below it. A log with records since that election keeps them.
+    private static boolean endsBelowFormerTier(Partition partition, PartitionRegistration elected) {
+        LogView view = partition.log().view();
+        return view.logEndOffset() < partition.tier().switchedOff().startOffset()
+                && view.latestEpoch() < elected.uncleanEpoch();
     }
 
     /// Applies the deletion of the deferred election, and resumes that.
@@ -44,6 +54,9 @@ final class MissedDeletion {
         }
         PartitionLog log = partition.log();
         try {
+            if (endsBelowFormerTier(partition, elected)) {
+                partition.followerAppends.skipTo(partition.tier().switchedOff().startOffset());
+            }
             long start = startOf(log, elected.deleted());
             if (start > log.view().logStartOffset()) {
                 // Only committed records are deleted.

@@ -808,7 +808,9 @@ public final class Partition {
     public boolean isDeletedEverywhere(long offset) {
         return offset <= 0
                 || settings.tier().enabled()
-                || (role instanceof Role.Leader(LeaderState state, int _, int _) && state.allFollowersStartAt(offset));
+                || (role instanceof Role.Leader(LeaderState state, int _, int _)
+                        && state.allFollowersStartAt(offset)
+                        && tier().returnsFrom() >= offset);
     }
 
     /// Where the earliest log begins among the replicas whose brokers are up, as far as this leader
@@ -938,7 +940,7 @@ public final class Partition {
 
     private void completeLowWaits(Leadership of) {
         if (!of.lowWaits.isEmpty()) {
-            long reached = lowWatermark();
+            long reached = Math.min(lowWatermark(), tier().returnsFrom());
             if (!of.hasEnded()) {
                 of.lowWaits.end(reached, Errors.NONE);
             }

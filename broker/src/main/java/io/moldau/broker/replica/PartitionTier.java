@@ -360,24 +360,24 @@ public record PartitionTier(Partition partition) {
 
     /// The low watermark rises when the new log start offset is committed. Does nothing without a tier.
     void deleteBefore(int leaderEpoch, long offset) {
-        boolean hasTier = partition.settings().tier().enabled() || switchedOff() != null;
-        if (hasTier && offset > lowestStart()) {
+        if (partition.settings().tier().enabled() ? offset > partition.logStartOffset() : offset > returnsFrom()) {
             remote().deleteBefore(partition, leaderEpoch, offset);
         }
     }
 
-    /// The log start, or the earlier one that applies if the tier is switched on again.
-    long lowestStart() {
-        long start = partition.logStartOffset();
-        return switchedOff() instanceof TierPointer tier ? Math.min(tier.startOffset(), start) : start;
+    /// The first offset that returns if the tier is switched on again before the leader has deleted it;
+    /// [Long#MAX_VALUE] if there is none.
+    long returnsFrom() {
+        TierPointer tier = switchedOff();
+        return tier.hasRecords() && partition.services.remote().get() != null ? tier.startOffset() : Long.MAX_VALUE;
     }
 
-    /// A tier that is switched off, and whose records the leader has yet to delete.
-    private @Nullable TierPointer switchedOff() {
+    /// The pointer of a tier that is switched off; otherwise [TierPointer#NONE].
+    TierPointer switchedOff() {
         TierSettings settings = partition.settings().tier();
-        TierPointer tier = settings.pointers().get(partition.topicPartition().partition());
-        boolean mayReturn = !settings.enabled() && tier != null && tier.hasRecords();
-        return mayReturn && partition.services.remote().get() != null ? tier : null;
+        return settings.enabled()
+                ? TierPointer.NONE
+                : settings.pointers().getOrDefault(partition.topicPartition().partition(), TierPointer.NONE);
     }
 
     /// Whether the log has this offset in the store only.

@@ -110,17 +110,52 @@ class DeletedEpochsTest {
         assertThat(broker(1).partition().lastStableOffset()).isOne();
     }
 
-    /// The usual state of an idle tiered partition. Neither broker has a store here.
-    @Test
-    void anEmptiedLogAtTheTiersEndNeedsNoStore() {
+    /// The usual states of an idle tiered partition. Neither broker has a store here.
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4})
+    void anEmptiedLogNeedsNoStoreIfTheLeaderHasTheRest(int tierEnd) {
         theFirstIsEmptiedAtOffset3AndTheSecondElected(false);
         List.of("a", "b", "c").forEach(broker(2)::produce);
-        theSecondUploadsUpTo(3);
+        theSecondUploadsUpTo(tierEnd);
         broker(2).partition().log().advanceLogStartOffset(3);
 
         theFirstReturnsAndLeads();
 
         assertThat(broker(1).values()).containsExactly("c");
+    }
+
+    @Test
+    void aFollowerKeepsFetchingWhenItsLogIsEmptiedAfterAnUncleanElection() {
+        theFirstLeadsAloneAfterOneRecord();
+        cluster.leadUncleanly(1);
+        broker(2).restart();
+        cluster.pass(2_000);
+
+        broker(1).partition().deleteRecordsBefore(1);
+        cluster.pass(2_000);
+        broker(1).produce("later");
+        cluster.pass(600);
+
+        assertThat(broker(2).values()).containsExactly("later");
+    }
+
+    /// The pointer of a tier that is switched off applies again when it is switched on.
+    @Test
+    void anUncleanLeaderUsesNoOffsetBelowTheStartOfAFormerTier() {
+        theFirstLeadsAloneAfterOneRecord();
+        broker(1).crash(false);
+        var forever = new RetentionPolicy(-1, -1, false, 0);
+        var deleted = Map.of(0, new TierPointer(2, 5, 5, -1, 0, "manifest"));
+        cluster.tier = new TierSettings(false, true, true, forever, forever, deleted);
+        broker(2).restart();
+        cluster.leadUncleanly(2);
+        cluster.settle();
+
+        broker(2).produce("acknowledged");
+        cluster.pass(600);
+
+        assertThat(broker(2).entries()).extracting(ReplicaCluster.Entry::offset).containsExactly(5L);
+        assertThat(broker(2).partition().highWatermark()).isEqualTo(6);
     }
 
     @Test
