@@ -74,6 +74,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
 
     /// By the start of the log a producer tells whether retention has removed its earlier records.
     private static final Set<Errors> TOLD_WITH_LOG_START = Set.of(
+            Errors.UNKNOWN_PRODUCER_ID,
             Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
             Errors.INVALID_PRODUCER_EPOCH,
             Errors.INVALID_TIMESTAMP,
@@ -468,12 +469,10 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
                                         .setBatchIndex(record.batchIndex())
                                         .setBatchIndexErrorMessage(record.message()));
                     }
-                    fail(answer, it.error(), it.message());
-                    if (it.error() == Errors.UNKNOWN_PRODUCER_ID) {
-                        // With -1 the Java producer retries in vain. With the real start it may begin at sequence 0
-                        // in the same epoch, and a replica that remembers its old batches would find duplicates.
-                        answer.setLogStartOffset(0);
-                    } else if (TOLD_WITH_LOG_START.contains(it.error())) {
+                    // After UNKNOWN_PRODUCER_ID, a Java transaction reuses its sequences or never finishes its abort.
+                    boolean javaGap = it.error() == Errors.UNKNOWN_PRODUCER_ID && sendsAhead;
+                    fail(answer, javaGap ? Errors.OUT_OF_ORDER_SEQUENCE_NUMBER : it.error(), it.message());
+                    if (TOLD_WITH_LOG_START.contains(it.error())) {
                         answer.setLogStartOffset(partition.logStartOffset());
                     }
                     decided();

@@ -6,6 +6,7 @@ import io.moldau.broker.replica.TopicSettings;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
 import io.moldau.log.LogConfig;
+import io.moldau.log.append.AppendOrigin;
 import io.moldau.testing.MockTime;
 import io.moldau.wire.message.ApiVersionsRequestData;
 import io.moldau.wire.message.ApiVersionsResponseData;
@@ -16,6 +17,8 @@ import io.moldau.wire.message.ProduceResponseData;
 import io.moldau.wire.protocol.ApiKey;
 import io.moldau.wire.protocol.HeapRecords;
 import io.moldau.wire.record.BatchBuilder;
+import io.moldau.wire.record.ControlRecord;
+import io.moldau.wire.record.ControlRecord.EndTransaction;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A producer's first batch in a log is rejected while later ones are in flight.
@@ -149,6 +153,22 @@ class BatchOrderTest {
         time.advance(Duration.ofMinutes(10));
 
         assertThat(produce(100)).isEqualTo(Errors.NONE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"librdkafka, UNKNOWN_PRODUCER_ID", "apache-kafka-java, OUT_OF_ORDER_SEQUENCE_NUMBER"})
+    void aGapAfterOnlyAMarkerGetsAnErrorFromWhichTheClientRecovers(String software, Errors error) {
+        introduce(software);
+        createTopic();
+        var partition = node.partition("t", 0);
+        for (int markers = 0; markers < 2; markers++) {
+            var marker = ControlRecord.endTransactionBatch(PRODUCER, (short) 0, 1L, new EndTransaction(true, 1));
+            partition.log().appendAsLeader(marker, partition.leaderEpoch(), AppendOrigin.TRANSACTION_MARKER, 1L);
+        }
+        partition.log().setHighWatermark(1);
+        partition.log().advanceLogStartOffset(1);
+
+        assertThat(produce(7)).isEqualTo(error);
     }
 
     private void introduce(String software) {

@@ -11,7 +11,6 @@ import io.moldau.common.Endpoint;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
 import io.moldau.log.LogConfig;
-import io.moldau.log.append.AppendOrigin;
 import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.MetadataProvenance;
@@ -45,7 +44,6 @@ import io.moldau.wire.protocol.HeapRecords;
 import io.moldau.wire.protocol.RecordBytes;
 import io.moldau.wire.record.BatchBuilder;
 import io.moldau.wire.record.Compression;
-import io.moldau.wire.record.ControlRecord;
 import io.moldau.wire.record.TimestampType;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -740,21 +738,6 @@ class DataApisTest {
                         produced(9, produce(-1, 0, HeapRecords.of(gap))).errorCode()))
                 .isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
         assertThat(node.partition("t", 0).logEndOffset()).isEqualTo(1);
-    }
-
-    /// With the real log start, the Java producer would begin again at sequence 0 without a new epoch.
-    @Test
-    void aGapAfterOnlyAMarkerIsReportedWithLogStart0() {
-        assertThat(sequence(OTHER_PRODUCER, 0)).isEqualTo(Errors.NONE);
-        Partition partition = node.partition("t", 0);
-        partition.deleteRecordsBefore(1);
-        var marker = ControlRecord.endTransactionBatch(1000, (short) 0, 1L, new ControlRecord.EndTransaction(true, 1));
-        partition.log().appendAsLeader(marker, partition.leaderEpoch(), AppendOrigin.TRANSACTION_MARKER, 1L);
-
-        PartitionProduceResponse response = produced(9, produce(-1, 0, HeapRecords.of(inSequence(1000, 7))));
-
-        assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.UNKNOWN_PRODUCER_ID);
-        assertThat(response.logStartOffset()).isZero();
     }
 
     /// Several requests are under way: the second comes when the reason for which the first was refused
