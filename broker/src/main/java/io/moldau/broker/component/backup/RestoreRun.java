@@ -149,9 +149,14 @@ public record RestoreRun(BackupContext context, RestoreRecord state) {
 
     /// Once it has begun, a restore waits for a missing piece until all nodes are emptied.
     private void requirePieces(CutName name, SavedCut cut) throws StoreException {
+        var stale = new StaleRestore(cut);
+        SavedCut loaded = cut.toBuilder()
+                .clearChains()
+                .addAllChains(cut.getChainsList().stream().map(stale::toLoad).toList())
+                .build();
         List<MissingPieces.Piece> missing;
         try {
-            missing = new MissingPieces(context.store(), name.source()).of(cut);
+            missing = new MissingPieces(context.store(), name.source()).of(loaded);
         } catch (StoreException e) {
             if (e.kind() != StoreException.Kind.DENIED && e.kind() != StoreException.Kind.MISCONFIGURED) {
                 throw e;

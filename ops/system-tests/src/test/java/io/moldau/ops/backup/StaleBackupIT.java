@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -135,9 +136,19 @@ class StaleBackupIT {
         write("second", KEPT);
         commit(KEPT, 3);
         begin("open", KEPT);
+        var topics = admin.describeTopics(List.of("__transaction_state"))
+                .allTopicNames()
+                .get();
+        String transactions = topics.values().iterator().next().topicId().toString();
         stop(2);
 
         moldau("backup create").endedWith(1);
+        // That log is restored empty, so the restore must not demand its pieces.
+        try (Stream<Path> files = Files.walk(folder)) {
+            Files.delete(files.filter(it -> it.toString().contains("/" + transactions + "/0/"))
+                    .findFirst()
+                    .orElseThrow());
+        }
         replaceCluster(1);
         assertThat(moldau("backup restore --at " + newestCutTime()).succeeded())
                 .contains("older offsets", "may be aborted");
