@@ -100,7 +100,13 @@ final class LogComparisons implements AutoCloseable {
             long start = switch (error) {
                 case NONE, OFFSET_OUT_OF_RANGE -> stays ? offset : Math.clamp(data.logStartOffset(), 0, offset);
                 case OFFSET_MOVED_TO_TIERED_STORAGE -> Math.min(offset, tier.startOffset());
-                default -> throw new ApiException(error);
+                default -> {
+                    // The tier replaces a batch that is corrupt at the leader, but only for an ordinary fetch.
+                    if (inTier && error == Errors.CORRUPT_MESSAGE) {
+                        yield offset;
+                    }
+                    throw new ApiException(error);
+                }
             };
             services.background().execute(() -> partition.truncateOtherHistory(job.term(), start, job.callback()));
         });
