@@ -457,8 +457,13 @@ final class FollowerAppends {
         }
     }
 
-    /// Inside the mailbox: all records of this log have been deleted from the partition, which starts at `offset`.
-    void skipTo(long offset) {
+    /// Inside the mailbox, before this replica leads in that epoch: the partition starts after this log's end. An
+    /// earlier release may have acknowledged records below that start, so they are copied.
+    void skipTo(long offset, int leaderEpoch) {
+        if (!isEmpty()) {
+            var term = new FollowerTerm(partition.services.localId(), leaderEpoch);
+            partition.services.replication().truncations().keep(log, log.view().localLogStartOffset(), term);
+        }
         log.truncateFullyAndStartAt(offset);
         afterCut();
     }

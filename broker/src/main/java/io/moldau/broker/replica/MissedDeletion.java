@@ -55,7 +55,7 @@ final class MissedDeletion {
         PartitionLog log = partition.log();
         try {
             if (endsBelowFormerTier(partition, elected)) {
-                partition.followerAppends.skipTo(partition.tier().switchedOff().startOffset());
+                partition.followerAppends.skipTo(partition.tier().switchedOff().startOffset(), elected.leaderEpoch());
             }
             long start = startOf(log, elected.deleted());
             if (start > log.view().logStartOffset()) {

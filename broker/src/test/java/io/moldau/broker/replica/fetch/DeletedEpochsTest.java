@@ -7,6 +7,7 @@ import io.moldau.broker.config.TierSettings;
 import io.moldau.broker.replica.AppendTerms;
 import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.fetch.ReplicaCluster.Broker;
+import io.moldau.common.hazard.Hazard;
 import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.producer.TransactionTerms;
 import io.moldau.log.retention.RetentionPolicy;
@@ -156,6 +157,7 @@ class DeletedEpochsTest {
 
         assertThat(broker(2).entries()).extracting(ReplicaCluster.Entry::offset).containsExactly(5L);
         assertThat(broker(2).partition().highWatermark()).isEqualTo(6);
+        assertThat(broker(2).hazards.count(Hazard.COMMITTED_RECORDS_AT_RISK)).isOne();
     }
 
     @Test
