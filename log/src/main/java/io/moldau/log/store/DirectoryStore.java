@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.PriorityQueue;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
@@ -131,17 +132,19 @@ public final class DirectoryStore implements ObjectStore {
     /// @param directory a key prefix that is empty or ends with `/`
     private void collect(String directory, String prefix, String after, int limit, List<Entry> entries)
             throws IOException {
-        for (String key : children(directory)) {
-            if (entries.size() == limit) {
-                return;
-            }
-            if (!key.startsWith(prefix)) {
-                continue;
-            }
+        // A folder can hold many pages, so only the names of this one are examined.
+        var pending = new PriorityQueue<>(storage.list(root.resolve(directory)).stream()
+                .filter(ObjectKeys::isValid)
+                .map(name -> directory + name)
+                .filter(key -> key.startsWith(prefix))
+                .filter(key -> (key + "/").compareTo(after) > 0 || after.startsWith(key + "/"))
+                .toList());
+        while (entries.size() < limit && pending.poll() instanceof String key) {
             if (key.endsWith("/")) {
-                if (key.compareTo(after) > 0 || after.startsWith(key)) {
-                    collect(key, prefix, after, limit, entries);
-                }
+                collect(key, prefix, after, limit, entries);
+            } else if (storage.isDirectory(root.resolve(key))) {
+                // With the slash it sorts as the keys inside do.
+                pending.add(key + "/");
             } else if (key.compareTo(after) > 0) {
                 addIfPresent(key, entries);
             }
@@ -158,16 +161,6 @@ public final class DirectoryStore implements ObjectStore {
                 throw e;
             }
         }
-    }
-
-    /// Keys, with `/` after a directory's, so that they sort as the keys inside do.
-    private List<String> children(String directory) throws IOException {
-        return storage.list(root.resolve(directory)).stream()
-                .filter(ObjectKeys::isValid)
-                .map(name -> directory + name)
-                .map(key -> storage.isDirectory(root.resolve(key)) ? key + "/" : key)
-                .sorted()
-                .toList();
     }
 
     @Override
