@@ -12,6 +12,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -69,12 +70,13 @@ class KillsBackupIT {
     }
 
     private void restore(List<String> committed) throws Exception {
-        // Without the last piece the restore cannot end before the kill.
+        // While the last piece is corrupt the restore cannot end before the kill.
         Path last = largePieces().getLast();
         Path away = Files.move(last, folder.resolve("away"));
+        Files.write(last, new byte[(int) Files.size(away)]);
         try (var node = start("restored")) {
             killDuring(node, "restore", () -> segment("restored").toFile().length() > 0);
-            Files.move(away, last);
+            Files.move(away, last, StandardCopyOption.REPLACE_EXISTING);
             try (var again = node.startAgain()) {
                 Await.until(
                         "the restore goes on",

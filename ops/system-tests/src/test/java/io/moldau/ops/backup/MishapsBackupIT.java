@@ -193,12 +193,13 @@ class MishapsBackupIT {
             cluster("create").succeeded();
         }
         Path last = largest(store());
-        Path away = Files.move(last, folder.resolve("away"));
+        byte[] sound = Files.readAllBytes(last);
+        corruptLargestPiece();
         replaceNode();
         assertThat(cluster("restore").output()).contains(last.getFileName().toString());
         assertThat(Files.size(segment("restored", "small"))).isGreaterThan(2L * LARGE);
         node.close();
-        Files.move(away, last);
+        Files.write(last, sound);
         node = start("restored");
         Await.until(
                 "the restore goes on",
@@ -285,15 +286,15 @@ class MishapsBackupIT {
         assertThat(metric("bytes_total", "get")).isZero();
         assertThat(metric("errors_total", "corrupt")).isZero();
 
-        Path piece = largest(store());
-        byte[] sound = Files.readAllBytes(piece);
-        Files.write(piece, Arrays.copyOf(sound, sound.length - 1));
+        Path index = Path.of(largest(store()).toString().replaceFirst("\\.log$", ".index"));
+        byte[] sound = Files.readAllBytes(index);
+        Files.write(index, Arrays.copyOf(sound, sound.length - 1));
         replaceNode();
-        assertThat(cluster("restore").output()).contains(piece.getFileName().toString());
+        assertThat(cluster("restore").output()).contains(index.getFileName().toString());
         assertThat(metric("errors_total", "corrupt")).isPositive();
         assertThat(metric("bytes_total", "get")).isLessThan(LARGE);
 
-        Files.write(piece, sound);
+        Files.write(index, sound);
         Await.until(
                 "the restore goes on",
                 Duration.ofSeconds(60),
