@@ -457,8 +457,8 @@ final class FollowerAppends {
         }
     }
 
-    /// Inside the mailbox, before this replica leads in that epoch: the partition starts after this log's end. An
-    /// earlier release may have acknowledged records below that start, so they are copied.
+    /// Inside the mailbox, before this replica leads in that epoch: the partition has used the offsets below
+    /// `offset`, which is beyond this log's end. Its records may be the last copy, so they are kept aside.
     void skipTo(long offset, int leaderEpoch) {
         if (!isEmpty()) {
             var term = new FollowerTerm(partition.services.localId(), leaderEpoch);

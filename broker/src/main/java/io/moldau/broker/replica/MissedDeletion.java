@@ -4,6 +4,7 @@ import io.moldau.common.ApiException;
 import io.moldau.log.LogView;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.storage.StorageException;
+import io.moldau.metadata.image.TierPointer;
 import io.moldau.metadata.partition.DeletedPrefix;
 import io.moldau.metadata.partition.PartitionRegistration;
 import java.util.concurrent.RejectedExecutionException;
@@ -24,12 +25,16 @@ final class MissedDeletion {
                 && partition.deletionAppliedEpoch != elected.leaderEpoch();
     }
 
-    /// The start of a tier that is switched off applies again when it is switched on, and would then delete what an
-    /// unclean leader has written below it. A log with records since that election keeps them.
+    /// A tier that is switched off applies again when it is switched on, and would then delete or replace what an
+    /// unclean leader has written below its end. A log with records since that election keeps them.
     private static boolean endsBelowFormerTier(Partition partition, PartitionRegistration elected) {
         LogView view = partition.log().view();
-        return view.logEndOffset() < partition.tier().switchedOff().startOffset()
-                && view.latestEpoch() < elected.uncleanEpoch();
+        return view.logEndOffset() < formerTierEnd(partition) && view.latestEpoch() < elected.uncleanEpoch();
+    }
+
+    private static long formerTierEnd(Partition partition) {
+        TierPointer tier = partition.tier().switchedOff();
+        return Math.max(tier.startOffset(), tier.endOffset());
     }
 
     /// Applies the deletion of the deferred election, and resumes that.
@@ -55,7 +60,7 @@ final class MissedDeletion {
         PartitionLog log = partition.log();
         try {
             if (endsBelowFormerTier(partition, elected)) {
-                partition.followerAppends.skipTo(partition.tier().switchedOff().startOffset(), elected.leaderEpoch());
+                partition.followerAppends.skipTo(formerTierEnd(partition), elected.leaderEpoch());
             }
             long start = startOf(log, elected.deleted());
             if (start > log.view().logStartOffset()) {

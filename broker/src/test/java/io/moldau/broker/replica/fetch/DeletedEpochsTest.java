@@ -141,12 +141,13 @@ class DeletedEpochsTest {
     }
 
     /// The pointer of a tier that is switched off applies again when it is switched on.
-    @Test
-    void anUncleanLeaderUsesNoOffsetBelowTheStartOfAFormerTier() {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5})
+    void anUncleanLeaderUsesNoOffsetOfAFormerTier(int start) {
         theFirstLeadsAloneAfterOneRecord();
         broker(1).crash(false);
         var forever = new RetentionPolicy(-1, -1, false, 0);
-        var deleted = Map.of(0, new TierPointer(2, 5, 5, -1, 0, "manifest"));
+        var deleted = Map.of(0, new TierPointer(2, start, 5, 0, 0, "manifest"));
         cluster.tier = new TierSettings(false, true, true, forever, forever, deleted);
         broker(2).restart();
         cluster.leadUncleanly(2);
