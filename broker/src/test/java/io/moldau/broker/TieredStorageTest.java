@@ -374,32 +374,6 @@ class TieredStorageTest {
         assertThat(offset(OffsetSpec.earliest())).isEqualTo(offset(OffsetSpec.earliestLocal()));
     }
 
-    /// Without its store the leader cannot delete the tier, which is still there when it is switched on again.
-    @ParameterizedTest
-    @ValueSource(longs = {5, 66})
-    @RunsIn(Part.CI)
-    void recordsThatAreDeletedWhileTheTierIsOffDoNotReturnWithIt(long before) throws Exception {
-        start(2, List.of(1, 2));
-        write(6);
-        await("local deletion", () -> offset(OffsetSpec.earliestLocal()) > 30);
-        Files.move(store(), directory.resolve("away"));
-        var topic = new ConfigResource(ConfigResource.Type.TOPIC, "orders");
-        alter(topic, "remote.log.delete.on.disable", "true");
-        alter(topic, "remote.storage.enable", "false");
-        await("the tier to be off", () -> offset(OffsetSpec.earliest()) > 30);
-
-        var deletion = admin.deleteRecords(Map.of(ORDERS, RecordsToDelete.beforeOffset(before)));
-        var deleted =
-                Objects.requireNonNull(deletion.lowWatermarks().get(ORDERS)).get();
-        assertThat(deleted.lowWatermark()).isGreaterThan(30);
-        alter(topic, "remote.storage.enable", "true");
-
-        // The log gets a later change of its settings only after that one.
-        alter(topic, "segment.bytes", "2000000");
-        await("the tier to be on", () -> logOn(1).config().segmentBytes() == 2_000_000);
-        assertThat(offset(OffsetSpec.earliest())).isEqualTo(before);
-    }
-
     @Test
     void anUploadThatFindsACorruptBatchHasItRepaired() throws Exception {
         start(3, List.of(1, 2));

@@ -457,17 +457,6 @@ final class FollowerAppends {
         }
     }
 
-    /// Inside the mailbox, before this replica leads in that epoch: the partition has used the offsets below
-    /// `offset`, which is beyond this log's end. Its records may be the last copy, so they are kept aside.
-    void skipTo(long offset, int leaderEpoch) {
-        if (!isEmpty()) {
-            var term = new FollowerTerm(partition.services.localId(), leaderEpoch);
-            partition.services.replication().truncations().keep(log, log.view().localLogStartOffset(), term);
-        }
-        log.truncateFullyAndStartAt(offset);
-        afterCut();
-    }
-
     /// Inside the mailbox.
     private void afterCut() {
         partition.resetHighWatermark();

@@ -1,10 +1,8 @@
 package io.moldau.broker.replica;
 
 import io.moldau.common.ApiException;
-import io.moldau.log.LogView;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.storage.StorageException;
-import io.moldau.metadata.image.TierPointer;
 import io.moldau.metadata.partition.DeletedPrefix;
 import io.moldau.metadata.partition.PartitionRegistration;
 import java.util.concurrent.RejectedExecutionException;
@@ -20,21 +18,8 @@ final class MissedDeletion {
 
     /// Inside the mailbox.
     static boolean isPending(Partition partition, PartitionRegistration elected) {
-        return (elected.deleted().offset() > partition.log().view().logStartOffset()
-                        || endsBelowFormerTier(partition, elected))
+        return elected.deleted().offset() > partition.log().view().logStartOffset()
                 && partition.deletionAppliedEpoch != elected.leaderEpoch();
-    }
-
-    /// A tier that is switched off applies again when it is switched on, and would then delete or replace what an
-    /// unclean leader has written below its end. A log with records since that election keeps them.
-    private static boolean endsBelowFormerTier(Partition partition, PartitionRegistration elected) {
-        LogView view = partition.log().view();
-        return view.logEndOffset() < formerTierEnd(partition) && view.latestEpoch() < elected.uncleanEpoch();
-    }
-
-    private static long formerTierEnd(Partition partition) {
-        TierPointer tier = partition.tier().switchedOff();
-        return Math.max(tier.startOffset(), tier.endOffset());
     }
 
     /// Applies the deletion of the deferred election, and resumes that.
@@ -59,9 +44,6 @@ final class MissedDeletion {
         }
         PartitionLog log = partition.log();
         try {
-            if (endsBelowFormerTier(partition, elected)) {
-                partition.followerAppends.skipTo(formerTierEnd(partition), elected.leaderEpoch());
-            }
             long start = startOf(log, elected.deleted());
             if (start > log.view().logStartOffset()) {
                 // Only committed records are deleted.

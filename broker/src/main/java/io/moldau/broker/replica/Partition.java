@@ -437,8 +437,8 @@ public final class Partition {
             log.updateConfig(topicSettings.log());
             if (logStartOffset() != start) {
                 changed(0);
+                completeLowWaits();
             }
-            completeLowWaits();
             if (role instanceof Role.Leader(LeaderState state, int epoch, int leader)) {
                 raise(state.onMinInsyncReplicas(minInsyncReplicas()), true);
                 raise(state.onDurable(flushes.durableEnd()), true);
@@ -786,9 +786,10 @@ public final class Partition {
                     Errors.OFFSET_OUT_OF_RANGE,
                     "offset " + offset + " of " + topicPartition() + " is above its high watermark " + committed);
         }
-        boolean tiered = settings.tier().enabled();
-        tier().deleteBefore(leaderEpoch, to);
-        if (tiered) {
+        if (settings.tier().enabled()) {
+            if (to > logStartOffset()) {
+                tier().deleteBefore(leaderEpoch, to);
+            }
             return to;
         }
         try {
@@ -808,9 +809,7 @@ public final class Partition {
     public boolean isDeletedEverywhere(long offset) {
         return offset <= 0
                 || settings.tier().enabled()
-                || (role instanceof Role.Leader(LeaderState state, int _, int _)
-                        && state.allFollowersStartAt(offset)
-                        && tier().returnsFrom() >= offset);
+                || (role instanceof Role.Leader(LeaderState state, int _, int _) && state.allFollowersStartAt(offset));
     }
 
     /// Where the earliest log begins among the replicas whose brokers are up, as far as this leader
@@ -940,7 +939,7 @@ public final class Partition {
 
     private void completeLowWaits(Leadership of) {
         if (!of.lowWaits.isEmpty()) {
-            long reached = Math.min(lowWatermark(), tier().returnsFrom());
+            long reached = lowWatermark();
             if (!of.hasEnded()) {
                 of.lowWaits.end(reached, Errors.NONE);
             }

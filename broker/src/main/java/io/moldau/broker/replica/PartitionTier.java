@@ -1,6 +1,5 @@
 package io.moldau.broker.replica;
 
-import io.moldau.broker.config.TierSettings;
 import io.moldau.broker.replica.Partition.FollowerFetch;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
@@ -358,26 +357,9 @@ public record PartitionTier(Partition partition) {
         return elected != null && elected.equals(partition.blockedElection);
     }
 
-    /// The low watermark rises when the new log start offset is committed. Does nothing without a tier.
+    /// The low watermark rises when the new log start offset is committed.
     void deleteBefore(int leaderEpoch, long offset) {
-        if (partition.settings().tier().enabled() ? offset > partition.logStartOffset() : offset > returnsFrom()) {
-            remote().deleteBefore(partition, leaderEpoch, offset);
-        }
-    }
-
-    /// The first offset that returns if the tier is switched on again before the leader has deleted it;
-    /// [Long#MAX_VALUE] if there is none.
-    long returnsFrom() {
-        TierPointer tier = switchedOff();
-        return tier.hasRecords() && partition.services.remote().get() != null ? tier.startOffset() : Long.MAX_VALUE;
-    }
-
-    /// The pointer of a tier that is switched off; otherwise [TierPointer#NONE].
-    TierPointer switchedOff() {
-        TierSettings settings = partition.settings().tier();
-        return settings.enabled()
-                ? TierPointer.NONE
-                : settings.pointers().getOrDefault(partition.topicPartition().partition(), TierPointer.NONE);
+        remote().deleteBefore(partition, leaderEpoch, offset);
     }
 
     /// Whether the log has this offset in the store only.

@@ -7,7 +7,6 @@ import io.moldau.broker.config.TierSettings;
 import io.moldau.broker.replica.AppendTerms;
 import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.fetch.ReplicaCluster.Broker;
-import io.moldau.common.hazard.Hazard;
 import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.producer.TransactionTerms;
 import io.moldau.log.retention.RetentionPolicy;
@@ -138,27 +137,6 @@ class DeletedEpochsTest {
         cluster.pass(600);
 
         assertThat(broker(2).values()).containsExactly("later");
-    }
-
-    /// The pointer of a tier that is switched off applies again when it is switched on.
-    @ParameterizedTest
-    @ValueSource(ints = {0, 5})
-    void anUncleanLeaderUsesNoOffsetOfAFormerTier(int start) {
-        theFirstLeadsAloneAfterOneRecord();
-        broker(1).crash(false);
-        var forever = new RetentionPolicy(-1, -1, false, 0);
-        var deleted = Map.of(0, new TierPointer(2, start, 5, 0, 0, "manifest"));
-        cluster.tier = new TierSettings(false, true, true, forever, forever, deleted);
-        broker(2).restart();
-        cluster.leadUncleanly(2);
-        cluster.settle();
-
-        broker(2).produce("acknowledged");
-        cluster.pass(600);
-
-        assertThat(broker(2).entries()).extracting(ReplicaCluster.Entry::offset).containsExactly(5L);
-        assertThat(broker(2).partition().highWatermark()).isEqualTo(6);
-        assertThat(broker(2).hazards.count(Hazard.COMMITTED_RECORDS_AT_RISK)).isOne();
     }
 
     @Test
