@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,20 @@ class DirectoryStoreTest extends StoreContract {
 
     private static String permissions(Path file) throws IOException {
         return PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
+    }
+
+    @Test
+    void aFolderIsListedInThePlaceOfItsKeys() throws Exception {
+        List<String> keys = List.of("1-x", "1/a", "1/b", "10");
+        for (String key : keys) {
+            store().put(key, new byte[1]);
+        }
+
+        for (int i = 0; i < keys.size(); i++) {
+            assertThat(store().list("", i == 0 ? "" : keys.get(i - 1), 1))
+                    .extracting(ObjectStore.Entry::key)
+                    .containsExactly(keys.get(i));
+        }
     }
 
     @Test
