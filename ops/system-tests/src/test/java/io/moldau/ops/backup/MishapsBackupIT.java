@@ -286,15 +286,20 @@ class MishapsBackupIT {
         assertThat(metric("bytes_total", "get")).isZero();
         assertThat(metric("errors_total", "corrupt")).isZero();
 
-        Path index = Path.of(largest(store()).toString().replaceFirst("\\.log$", ".index"));
-        byte[] sound = Files.readAllBytes(index);
-        Files.write(index, Arrays.copyOf(sound, sound.length - 1));
+        // A piece that is truncated beforehand is refused, so a corrupt index holds the restore until then.
+        Path piece = largest(store());
+        Path index = Path.of(piece.toString().replace(".log", ".index"));
+        byte[] sound = Files.readAllBytes(piece);
+        byte[] soundIndex = Files.readAllBytes(index);
+        Files.write(index, new byte[soundIndex.length]);
         replaceNode();
         assertThat(cluster("restore").output()).contains(index.getFileName().toString());
-        assertThat(metric("errors_total", "corrupt")).isPositive();
+        Files.write(piece, Arrays.copyOf(sound, sound.length - 1));
+        Files.write(index, soundIndex);
+        Await.until("a corrupt read", () -> metric("errors_total", "corrupt") > 0);
         assertThat(metric("bytes_total", "get")).isLessThan(LARGE);
 
-        Files.write(index, sound);
+        Files.write(piece, sound);
         Await.until(
                 "the restore goes on",
                 Duration.ofSeconds(60),
