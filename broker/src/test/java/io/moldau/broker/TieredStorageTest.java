@@ -1,5 +1,6 @@
 package io.moldau.broker;
 
+import java.util.concurrent.ExecutionException;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -425,6 +426,58 @@ class TieredStorageTest {
 
     @Test
     void theTierWinsOverAnUncleanLeader() throws Exception {
+        uploadWithoutTheFollower();
+        cluster.stop(1);
+        cluster.begin(2).awaitReady(Duration.ofSeconds(60));
+        assertThat(offset(OffsetSpec.latest())).isEqualTo(40);
+        assertThat(offset(OffsetSpec.earliest())).isZero();
+        assertThat(read("read_committed", 40)).hasSize(40).startsWith("k0").endsWith("k39");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @RunsIn(Part.CI)
+    void anUncleanLeadersRecordsSurviveSwitchingTieringOnAgain(boolean electedWhileOn) throws Exception {
+        uploadWithoutTheFollower();
+        admin.deleteRecords(Map.of(ORDERS, RecordsToDelete.beforeOffset(30)))
+                .all()
+                .get();
+        var topic = new ConfigResource(ConfigResource.Type.TOPIC, "orders");
+        alter(topic, "remote.log.delete.on.disable", "true");
+        Path unmounted = Files.move(store(), directory.resolve("unmounted"));
+        if (!electedWhileOn) {
+            alter(topic, "remote.storage.enable", "false");
+        }
+        cluster.stop(1);
+        cluster.begin(2);
+        if (electedWhileOn) {
+            await("the election to wait for the store", () -> cluster.hazards(2).count(Hazard.TIER_STALLED) == 1);
+            alter(topic, "remote.storage.enable", "false");
+        }
+        send("unclean");
+
+        assertThatThrownBy(() -> alter(topic, "remote.storage.enable", "true"))
+                .hasMessageContaining("orders-0 has had an unclean election");
+        LiveFiles.mountAgain(unmounted, store());
+        await("the deletion of the former tier", () -> {
+            try {
+                alter(topic, "remote.storage.enable", "true");
+                return true;
+            } catch (ExecutionException e) {
+                assertThat(e).hasMessageContaining("has had an unclean election");
+                return false;
+            }
+        });
+
+        for (int i = 0; i < 25; i++) {
+            send("later");
+        }
+        await("local deletion", () -> offset(OffsetSpec.earliestLocal()) > 0);
+        assertThat(read("read_committed", 26)).hasSize(26).startsWith("unclean");
+    }
+
+    /// Node 1 has 50 records, and the tier 40 of them. Node 2 has none, is stopped, and may be elected.
+    private void uploadWithoutTheFollower() throws Exception {
         start(3, List.of(1, 2));
         cluster.stop(2);
         await(
@@ -450,11 +503,6 @@ class TieredStorageTest {
         }
         await("uploads", () -> offset(OffsetSpec.latestTiered()) == 39);
         alter(new ConfigResource(ConfigResource.Type.TOPIC, "orders"), "unclean.leader.election.enable", "true");
-        cluster.stop(1);
-        cluster.begin(2).awaitReady(Duration.ofSeconds(60));
-        assertThat(offset(OffsetSpec.latest())).isEqualTo(40);
-        assertThat(offset(OffsetSpec.earliest())).isZero();
-        assertThat(read("read_committed", 40)).hasSize(40).startsWith("k0").endsWith("k39");
     }
 
     @ParameterizedTest

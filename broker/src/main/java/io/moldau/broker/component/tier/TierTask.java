@@ -184,6 +184,9 @@ final class TierTask implements Task {
         }
         // Before the store is needed: while it is down, DeleteRecords is what frees disk space.
         local.forEach(this::releaseDeleted);
+        local.stream()
+                .filter(it -> it.tier().isElectionDeferred() && !it.settings().tier().enabled())
+                .forEach(it -> it.tier().resumeElection(TierPointer.NONE, it.leaderEpoch()));
         try {
             if (!upkeep.checkMarker()) {
                 return;

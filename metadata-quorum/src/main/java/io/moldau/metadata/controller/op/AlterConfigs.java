@@ -261,9 +261,8 @@ public final class AlterConfigs {
         QueueLevel.check(image, resource.type(), wanted);
         checkMinIsr(image, resource, current, wanted);
         DurabilitySwitch.check(image, resource, wanted, settings);
-        CommitTier.checkLevel(image, wanted);
-        CommitTier.checkSwitchOff(current, wanted);
         checkBalanceSettings(image, resource, wanted);
+        records.addAll(TierSwitch.plan(image, resource, wanted));
         QueueLevel.markFormerQueue(image, resource, wanted).ifPresent(records::add);
         wanted.forEach((key, value) -> {
             if (!value.equals(current.get(key))) {

@@ -102,30 +102,4 @@ public final class CommitTier {
         }
         return image.tiers().pointers(topicId).getOrDefault(of.getPartitionId(), TierPointer.NONE);
     }
-
-    /// Refuses tiering for a topic while some node may be unable to read it.
-    static void checkLevel(MetadataImage image, Map<String, String> overrides) {
-        if (Boolean.parseBoolean(
-                        overrides.getOrDefault("remote.storage.enable", "").strip())
-                && !image.features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_3)) {
-            throw new ApiException(
-                    Errors.INVALID_CONFIG,
-                    "remote.storage.enable needs level 3 of moldau.version. Upgrade all nodes, then run 'moldau upgrade finalize'.");
-        }
-    }
-
-    /// KIP-950: switching tiering off deletes records, so it must be asked for.
-    static void checkSwitchOff(Map<String, String> current, Map<String, String> wanted) {
-        if (isOn(current, "remote.storage.enable")
-                && !isOn(wanted, "remote.storage.enable")
-                && !isOn(wanted, "remote.log.delete.on.disable")) {
-            throw new ApiException(
-                    Errors.INVALID_CONFIG,
-                    "Switching remote.storage.enable off deletes the records in the store. Set remote.log.delete.on.disable=true with it, or keep them readable with remote.log.copy.disable=true.");
-        }
-    }
-
-    private static boolean isOn(Map<String, String> overrides, String key) {
-        return Boolean.parseBoolean(overrides.getOrDefault(key, "").strip());
-    }
 }

@@ -132,7 +132,7 @@ public final class CreateTopics {
         if (configError.isPresent()) {
             throw configError.get().exception();
         }
-        CommitTier.checkLevel(image, overrides);
+        TierSwitch.checkLevel(image, overrides);
         DeleteProtection.checkLevel(image, overrides);
         QueueLevel.check(image, ConfigResource.Type.TOPIC, overrides);
         quota.take(partitions.size());
