@@ -18,7 +18,7 @@ record ListedRange(String after, @Nullable String end, Map<String, Long> sizes) 
         Map<String, Long> sizes = new TreeMap<>();
         String end = after;
         while (sizes.size() < maxObjects) {
-            int limit = Math.min(ObjectStore.MAX_KEYS, maxObjects - sizes.size());
+            int limit = Math.min(objects.pageSize(), maxObjects - sizes.size());
             List<ObjectStore.Entry> page = objects.list(prefix, end, limit);
             for (ObjectStore.Entry entry : page) {
                 // An object outside its range would be deleted without a look at its partition's chains.

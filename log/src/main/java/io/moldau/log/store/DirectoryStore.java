@@ -24,6 +24,7 @@ public final class DirectoryStore implements ObjectStore {
     private static final String UPLOAD = ".upload-";
     private static final int UPLOAD_PREFIX_LENGTH = UPLOAD.length() + 17;
     private static final int COPY_BYTES = 256 * 1024;
+    private static final int PAGE_SIZE = 20_000;
 
     private final LogStorage storage;
     private final Path root;
@@ -127,6 +128,12 @@ public final class DirectoryStore implements ObjectStore {
             throw failed("list", prefix, e);
         }
         return entries;
+    }
+
+    /// Each page reads all names of its folders again.
+    @Override
+    public int pageSize() {
+        return PAGE_SIZE;
     }
 
     /// @param directory a key prefix that is empty or ends with `/`

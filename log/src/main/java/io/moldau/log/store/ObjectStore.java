@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 /// even later. A successful one is durable, and visible to all later reads and listings.
 public interface ObjectStore extends AutoCloseable {
 
-    /// The most keys in one page, as in S3.
+    /// The most keys in one request to S3. Every store can list as many at a time.
     int MAX_KEYS = 1000;
 
     /// One entry of a listing.
@@ -33,8 +33,13 @@ public interface ObjectStore extends AutoCloseable {
     /// `limit`.
     ///
     /// @param after empty for the first page, then the last key of the previous one
-    /// @param limit at most [#MAX_KEYS]
+    /// @param limit at most [#pageSize]
     List<Entry> list(String prefix, String after, int limit) throws StoreException;
+
+    /// The number of keys to request at a time in a long listing. At least [#MAX_KEYS].
+    default int pageSize() {
+        return MAX_KEYS;
+    }
 
     /// Deletes any number of objects; a missing one is no error. After a failure any of them may be gone.
     void delete(List<String> keys) throws StoreException;
@@ -65,11 +70,11 @@ public interface ObjectStore extends AutoCloseable {
         String after = "";
         List<Entry> page;
         do {
-            page = list(prefix, after, MAX_KEYS);
+            page = list(prefix, after, pageSize());
             for (Entry entry : page) {
                 visitor.accept(entry);
                 after = entry.key();
             }
-        } while (page.size() == MAX_KEYS);
+        } while (page.size() == pageSize());
     }
 }

@@ -173,11 +173,7 @@ public record RestoreRun(BackupContext context, RestoreRecord state) {
                 .filter(topic -> topicIds.contains(topic.getId()))
                 .map(SavedTopic::getName)
                 .toList();
-        throw new ApiException(
-                Errors.POLICY_VIOLATION,
-                "The piece '" + missing.getFirst().name() + "' is missing or truncated. Put it back, choose another cut"
-                        + " with --at, or use --exclude for the topics that lack pieces: " + String.join(", ", topics)
-                        + ".");
+        throw new ApiException(Errors.POLICY_VIOLATION, MissingPieces.describe(missing.getFirst(), topics));
     }
 
     /// Begins another request if the last is full, and returns the size of the last with these records.

@@ -76,6 +76,11 @@ final class MeteredStore extends ForwardingStore {
     }
 
     @Override
+    public int pageSize() {
+        return store.pageSize();
+    }
+
+    @Override
     public String location() {
         return store.location();
     }
