@@ -373,18 +373,24 @@ final class FollowerAppends {
                 partition.services.replication().truncations().keep(log, from, term);
             }
             log.truncateTo(offset);
-            if (isEmpty() && hasOpenTransaction()) {
-                // The leader's history may have their markers below this offset, where no fetch would bring them.
-                TierPointer tier = partition.tier().pointer();
-                log.truncateFullyAndStartAt(tier.hasRecords() ? Math.min(offset, tier.startOffset()) : offset);
+            if (isEmpty()) {
+                dropProducers(offset);
             }
             afterCut();
         });
     }
 
-    /// Loads the log, unlike its count of them.
-    private boolean hasOpenTransaction() {
-        return log.activeProducers().stream().anyMatch(it -> it.currentTransactionStartOffset() >= 0);
+    /// The leader's history may lack their batches, so their sequences would reject a producer or discard its retry.
+    private void dropProducers(long offset) {
+        var producers = log.activeProducers();
+        if (producers.isEmpty()) {
+            return;
+        }
+        // The markers of open transactions may be in the tier, where no fetch from this offset would bring them.
+        TierPointer tier = partition.tier().pointer();
+        boolean needsTier =
+                tier.hasRecords() && producers.stream().anyMatch(it -> it.currentTransactionStartOffset() >= 0);
+        log.truncateFullyAndStartAt(needsTier ? Math.min(offset, tier.startOffset()) : offset);
     }
 
     void startAgainAsFollower(FollowerTerm term, long offset, FollowerCallback callback) {

@@ -732,7 +732,13 @@ final class ReplicaFetcher {
             case Effect.StartAtTier() ->
                 it.partition
                         .tier()
-                        .startAtEnd(it.term, outcome -> mailbox.submit(() -> applied(it, asked, 0, outcome)));
+                        .startAtEnd(
+                                it.term,
+                                outcome -> mailbox.submit(() -> {
+                                    // A comparison of the empty log would drop the tier's producer states.
+                                    it.compared |= outcome instanceof FollowerOutcome.Position;
+                                    applied(it, asked, 0, outcome);
+                                }));
             case Effect.StartAgainAt(long offset) ->
                 it.partition
                         .diskThreads()

@@ -6,17 +6,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.broker.config.TierSettings;
 import io.moldau.broker.replica.AppendTerms;
 import io.moldau.broker.replica.Partition;
+import io.moldau.broker.replica.RemoteLog;
 import io.moldau.broker.replica.fetch.ReplicaCluster.Broker;
+import io.moldau.log.PartitionLog;
 import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.producer.TransactionTerms;
 import io.moldau.log.retention.RetentionPolicy;
+import io.moldau.log.segment.SegmentSet;
 import io.moldau.metadata.image.TierPointer;
 import io.moldau.wire.record.BatchBuilder;
 import io.moldau.wire.record.ControlRecord;
 import io.moldau.wire.record.ControlRecord.EndTransaction;
+import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -122,6 +128,54 @@ class DeletedEpochsTest {
         theFirstReturnsAndLeads();
 
         assertThat(broker(1).values()).containsExactly("c");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4})
+    void anEmptiedLogThatKeepsItsPlaceStoresTheRetryOfALostBatch(int tierEnd) {
+        theFirstIsEmptiedAtOffset3AndTheSecondElected(false);
+        List.of("a", "b", "c").forEach(broker(2)::produce);
+        theSecondUploadsUpTo(tierEnd);
+        broker(2).partition().log().advanceLogStartOffset(3);
+        theFirstReturnsAndLeads();
+
+        produce(1, false, "retried");
+
+        assertThat(broker(1).values()).containsExactly("c", "retried");
+    }
+
+    @Test
+    void aLogThatRestartsAtTheTiersEndKeepsTheTiersProducers() throws Exception {
+        theFirstLeadsAloneAfterOneRecord();
+        broker(1).crash(false);
+        broker(2).restart();
+        cluster.leadUncleanly(2);
+        cluster.settle();
+        produce(2, false, "once");
+        cluster.settle();
+        PartitionLog log = broker(2).partition().log();
+        log.roll();
+        log.flush();
+        byte[] producers;
+        try (SegmentSet segments = Objects.requireNonNull(log.pinSegments())) {
+            producers = Objects.requireNonNull(segments.producerSnapshotBefore(1));
+        }
+        theSecondUploadsUpTo(2);
+        log.advanceLogStartOffset(2);
+        broker(1).restart();
+        broker(1).readTierFrom((RemoteLog) Proxy.newProxyInstance(
+                RemoteLog.class.getClassLoader(),
+                new Class<?>[] {RemoteLog.class},
+                (_, _, _) ->
+                        CompletableFuture.completedFuture(new RemoteLog.End(2, ByteBuffer.wrap(producers), null))));
+        cluster.pass(3_000);
+        cluster.lead(1, List.of(1, 2));
+        cluster.pass(1_000);
+
+        produce(1, false, "once");
+
+        assertThat(broker(1).partition().log().view().localLogStartOffset()).isEqualTo(2);
+        assertThat(broker(1).partition().logEndOffset()).isEqualTo(2);
     }
 
     @Test
