@@ -136,8 +136,7 @@ final class Checks {
             moves.put(node, moved);
             cluster.log().note(node, "replica moved", "", moved);
         }
-        if (cluster.operator() != null) {
-            // An operator can destroy committed records, which the checkers below rule out.
+        if (cluster.scenario().losesRecords()) {
             return;
         }
         leaders.lookAtRetired(node);
@@ -210,7 +209,7 @@ final class Checks {
         Operator operator = cluster.operator();
         if (operator != null) {
             operator.survival().acknowledged(partition, producer, firstSequence, count);
-        } else {
+        } else if (!cluster.scenario().losesRecords()) {
             commits.acknowledged(partition, leader, producer, firstSequence, count, baseOffset);
         }
     }

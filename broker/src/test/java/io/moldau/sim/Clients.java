@@ -49,8 +49,10 @@ final class Clients {
                 partitions.forEach(producer::use);
                 start(producers, producer);
             }
-            if (cluster.operator() == null) {
+            if (!scenario.losesRecords()) {
                 startOthers(partitions);
+            } else if (cluster.agreement() != null) {
+                start(deleters, new SimulatedDeleter(cluster, partitions));
             }
         });
     }
@@ -155,6 +157,10 @@ final class Clients {
 
     void pauseProducers(int seconds) {
         producers.forEach(it -> it.pauseUntil(cluster.scheduler().now() + TimeUnit.SECONDS.toNanos(seconds)));
+    }
+
+    void pauseProducer(int number, int seconds) {
+        producers.get(number).pauseUntil(cluster.scheduler().now() + TimeUnit.SECONDS.toNanos(seconds));
     }
 
     /// They begin nothing new and cause no faults of their own any more.

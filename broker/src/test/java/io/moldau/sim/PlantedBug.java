@@ -415,7 +415,17 @@ enum PlantedBug {
                     "updateHazards",
                     "io/moldau/common/hazard/Hazards",
                     "raise",
-                    "doNotRaise"));
+                    "doNotRaise")),
+
+    /// The pointer of a former tier applies again, although an unclean leader has used its offsets.
+    FORMER_TIER_APPLIES(
+            AgreementChecker.class,
+            new Swap(
+                    "io/moldau/metadata/controller/op/TierSwitch",
+                    "",
+                    "io/moldau/metadata/partition/PartitionRegistration",
+                    "uncleanEpoch",
+                    "zero"));
 
     /// One kind of call.
     ///

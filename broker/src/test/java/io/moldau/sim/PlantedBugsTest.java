@@ -56,7 +56,8 @@ class PlantedBugsTest {
             Map.entry(PlantedBug.UNKNOWN_LOGS_DELETED, Operator.FIRST_SEED + 4),
             Map.entry(PlantedBug.RETENTION_BEFORE_SETTINGS, Operator.FIRST_SEED + 35),
             Map.entry(PlantedBug.ISOLATED_LEADER_KEEPS_CLIENTS, LastingFaults.FIRST_SEED + 7),
-            Map.entry(PlantedBug.BROKEN_LINK_NOT_REPORTED, LastingFaults.FIRST_SEED + 1_895));
+            Map.entry(PlantedBug.BROKEN_LINK_NOT_REPORTED, LastingFaults.FIRST_SEED + 1_895),
+            Map.entry(PlantedBug.FORMER_TIER_APPLIES, UncleanElections.FIRST_SEED + 176));
 
     /// Seeds that have passed without a bug; several bugs share one.
     private static final Set<Long> PASSED = ConcurrentHashMap.newKeySet();
@@ -127,6 +128,7 @@ class PlantedBugsTest {
                 !scenario.combined()
                         && scenario.brokers() > 3
                         && scenario.transactors() + scenario.shareConsumers() > 0;
+            case FORMER_TIER_APPLIES -> UncleanElections.switchesTier(seed);
             default -> troubled;
         };
     }

@@ -19,6 +19,9 @@ record Redundancy(int replicas, int minInSync) {
     /// quorum that a recovery has replaced: `recovery.md` states that such a move is lost, and the log with it.
     static Redundancy of(long seed) {
         var random = new SplittableRandom(Long.reverse(seed));
+        if (UncleanElections.isIn(seed)) {
+            return new Redundancy(2 + random.nextInt(2), 1);
+        }
         boolean losesMoves = LostQuorum.isIn(seed) && Rebalancing.isIn(seed);
         return SeedFamily.of(seed) == SeedFamily.COMBINED && !losesMoves && random.nextBoolean()
                 ? OTHERS.get(random.nextInt(OTHERS.size()))

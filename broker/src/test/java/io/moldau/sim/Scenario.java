@@ -55,7 +55,8 @@ record Scenario(
         NEMESIS,
         AMBUSH,
         OPERATOR,
-        LASTING_FAULTS
+        LASTING_FAULTS,
+        UNCLEAN_ELECTIONS
     }
 
     /// What is forced to the disk.
@@ -100,12 +101,16 @@ record Scenario(
         if (SeedFamily.LASTING_FAULTS.isIn(seed)) {
             return drawn.forLastingFaults();
         }
-        return SeedFamily.OPERATOR.isIn(seed) ? drawn.forOperator() : drawn;
+        if (UncleanElections.isIn(seed)) {
+            return drawn.withProducersOnly(Family.UNCLEAN_ELECTIONS);
+        }
+        return SeedFamily.OPERATOR.isIn(seed) ? drawn.withProducersOnly(Family.OPERATOR) : drawn;
     }
 
     /// Whether the cluster has what the seed's features need.
     private boolean suits(long seed) {
-        return (!Rebalancing.isIn(seed) || brokers >= Rebalancing.BROKERS)
+        return (!UncleanElections.isIn(seed) || (!combined && brokers == 3 && topics == 1))
+                && (!Rebalancing.isIn(seed) || brokers >= Rebalancing.BROKERS)
                 && (!(Tiering.isIn(seed) || Deletions.isIn(seed) || Compaction.isIn(seed)) || segmentBytes <= 10_000)
                 && (!WorkQueues.isIn(seed) || (shareConsumers > 0 && (!WorkQueues.filters(seed) || transactors == 0)));
     }
@@ -158,8 +163,8 @@ record Scenario(
                 Family.AMBUSH);
     }
 
-    /// The same cluster with producers only, and no faults but an [Operator]'s.
-    private Scenario forOperator() {
+    /// The same cluster with producers only, and no faults but that family's.
+    private Scenario withProducersOnly(Family faults) {
         return new Scenario(
                 controllers,
                 brokers,
@@ -177,7 +182,7 @@ record Scenario(
                 false,
                 0,
                 1,
-                Family.OPERATOR);
+                faults);
     }
 
     /// The same cluster and clients, and no faults but [LastingFaults].
@@ -227,6 +232,11 @@ record Scenario(
     /// How old records are when they are produced. With an operator, older than the default retention allows.
     long recordAgeMs() {
         return family == Family.OPERATOR ? TimeUnit.DAYS.toMillis(30) : 0;
+    }
+
+    /// Whether its faults destroy committed records, which most checkers rule out.
+    boolean losesRecords() {
+        return family == Family.OPERATOR || family == Family.UNCLEAN_ELECTIONS;
     }
 
     boolean syncs() {

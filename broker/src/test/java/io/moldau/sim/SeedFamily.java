@@ -23,6 +23,8 @@ enum SeedFamily {
     OPERATOR(Operator.FIRST_SEED, Long.MAX_VALUE),
     /// Each seed also draws some of the features that do not stop service themselves.
     LASTING_FAULTS(LastingFaults.FIRST_SEED, 100_000),
+    /// Two of three seeds also have tiering.
+    UNCLEAN_ELECTIONS(UncleanElections.FIRST_SEED, 100_000),
     /// Each seed draws two or more of the others: see [#combination].
     COMBINED(700_000, 100_000);
 
@@ -78,6 +80,7 @@ enum SeedFamily {
         return switch (of(seed)) {
             case COMBINED -> drawCombined(new SplittableRandom(~seed));
             case LASTING_FAULTS -> drawForLastingFaults(new SplittableRandom(~seed));
+            case UNCLEAN_ELECTIONS -> new SplittableRandom(~seed).nextInt(3) > 0 ? Set.of(TIERING) : Set.of();
             default -> Set.of();
         };
     }

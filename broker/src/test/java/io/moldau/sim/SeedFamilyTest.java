@@ -41,6 +41,7 @@ class SeedFamilyTest {
                         SeedFamily.AMBUSH,
                         SeedFamily.OPERATOR,
                         SeedFamily.LASTING_FAULTS,
+                        SeedFamily.UNCLEAN_ELECTIONS,
                         SeedFamily.COMBINED)));
     }
 

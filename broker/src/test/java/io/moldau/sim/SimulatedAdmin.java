@@ -346,7 +346,10 @@ final class SimulatedAdmin extends SimulatedClient {
             Errors error = response instanceof IncrementalAlterConfigsResponseData altered
                     ? Errors.forCode(altered.responses().getFirst().errorCode())
                     : error(failure);
-            done(task, error, task instanceof Task.SetOfTopic ? Set.of(Errors.UNKNOWN_TOPIC_OR_PARTITION) : Set.of());
+            // Tiering cannot be switched on while a former tier has pieces from before an unclean election.
+            Errors refusal =
+                    UncleanElections.isIn(cluster().seed()) ? Errors.INVALID_CONFIG : Errors.UNKNOWN_TOPIC_OR_PARTITION;
+            done(task, error, task instanceof Task.SetOfTopic ? Set.of(refusal) : Set.of());
         });
     }
 
@@ -375,6 +378,11 @@ final class SimulatedAdmin extends SimulatedClient {
                         .setValue(Integer.toString(cluster().redundancy().minInSync())));
         if (WorkQueues.isIn(cluster().seed()) && !Scenario.isInternal(create.topic())) {
             WorkQueues.topicSettings(create.topic(), cluster().scenario())
+                    .forEach((name, value) -> topic.configs()
+                            .add(new CreatableTopicConfig().setName(name).setValue(value)));
+        }
+        if (UncleanElections.isIn(cluster().seed()) && !Scenario.isInternal(create.topic())) {
+            UncleanElections.topicSettings(cluster().seed())
                     .forEach((name, value) -> topic.configs()
                             .add(new CreatableTopicConfig().setName(name).setValue(value)));
         }

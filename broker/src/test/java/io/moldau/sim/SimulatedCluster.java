@@ -57,6 +57,7 @@ final class SimulatedCluster {
     private final @Nullable Operator operator;
     private final @Nullable LostQuorum lostQuorum;
     private final @Nullable LastingFaults lastingFaults;
+    private final @Nullable UncleanElections uncleanElections;
     private final @Nullable Restore restore;
     private @Nullable Tiering tiering;
     private @Nullable Undeletes undeletes;
@@ -99,6 +100,7 @@ final class SimulatedCluster {
         this.lostQuorum = LostQuorum.isIn(seed) && backup == null ? new LostQuorum(this) : null;
         this.lastingFaults =
                 scenario.family() == Scenario.Family.LASTING_FAULTS ? new LastingFaults(this, nemesis) : null;
+        this.uncleanElections = UncleanElections.isIn(seed) ? new UncleanElections(this) : null;
         log.note(null, "scenario", scenario.toString(), seed);
     }
 
@@ -220,6 +222,12 @@ final class SimulatedCluster {
         return operator;
     }
 
+    /// Null unless this seed has [UncleanElections].
+    @Nullable
+    AgreementChecker agreement() {
+        return uncleanElections == null ? null : uncleanElections.agreement();
+    }
+
     SimulatedAdmin admin() {
         return admin;
     }
@@ -318,8 +326,8 @@ final class SimulatedCluster {
         for (SimulatedNode node : nodes) {
             scheduler.after(random.nextLong(500_000_000), node, "start", node::start);
         }
-        // With an operator only the survival of records is checked, in the store too.
-        if (Tiering.isIn(seed) && operator == null) {
+        // Where records are lost, the seed's own checker also reads the store.
+        if (Tiering.isIn(seed) && !scenario.losesRecords()) {
             tiering = new Tiering(this);
             tiering.start();
         }
@@ -335,6 +343,10 @@ final class SimulatedCluster {
         }
         if (operator != null) {
             runWith(operator);
+            return;
+        }
+        if (uncleanElections != null) {
+            runWith(uncleanElections);
             return;
         }
         if (scenario.family() == Scenario.Family.AMBUSH) {
@@ -452,6 +464,24 @@ final class SimulatedCluster {
             faults.refusals().unexplained().ifPresent(refusal -> fail(refusal, null));
         }
         faults.survival().finalLook();
+        check();
+    }
+
+    private void runWith(UncleanElections faults) {
+        faults.watchSwitches();
+        advance(5, () -> false);
+        for (int round = faults.rounds(); round > 0; round--) {
+            advance(faults.fault(), () -> false);
+        }
+        faults.calmDown();
+        clients.calmDown();
+        if (!advance(timeouts.recoverySeconds(), () -> clusterComplaint() == null)) {
+            throw failed(new SimulationFailure(
+                    SimulatedCluster.class, "not well after the last election: " + clusterComplaint(), null));
+        }
+        // Followers learn the last log start from a later fetch.
+        advance(2, () -> false);
+        faults.agreement().finalLook();
         check();
     }
 

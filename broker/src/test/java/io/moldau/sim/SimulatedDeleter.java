@@ -39,7 +39,11 @@ final class SimulatedDeleter extends SimulatedClient {
 
     private void delete() {
         boolean givesUp = calm && isTierStalledByRecovery();
-        if (!givesUp && (calm || !Deletions.hasRequests(cluster().seed()))) {
+        AgreementChecker agreement = cluster().agreement();
+        boolean hasRequests = agreement == null
+                ? Deletions.hasRequests(cluster().seed())
+                : cluster().seed() % 2 == 0;
+        if (!givesUp && (calm || !hasRequests)) {
             start();
             return;
         }
@@ -50,11 +54,12 @@ final class SimulatedDeleter extends SimulatedClient {
             start();
             return;
         }
-        long end = cluster().checks().commits().history(id).size();
+        long end = agreement == null ? cluster().checks().commits().history(id).size() : agreement.committedEnd(id);
         long offset = givesUp
                 ? deletions.highestStart(id)
                 : random().nextInt(3) == 0 ? end : random().nextLong(Math.min(deletions.requested(id), end), end + 1);
         deletions.requested(id, offset);
+        Runnable ended = agreement == null ? () -> {} : agreement.deleting(id, offset);
         var topic = new DeleteRecordsTopic().setName(id.topic());
         topic.partitions()
                 .add(new DeleteRecordsPartition()
@@ -64,6 +69,7 @@ final class SimulatedDeleter extends SimulatedClient {
         request.topics().add(topic);
         var _ = send(registration.leader(), ApiKey.DELETE_RECORDS, 2, request, DeleteRecordsResponseData.class)
                 .whenComplete((response, failure) -> {
+                    ended.run();
                     Errors error = response == null
                             ? error(failure)
                             : Errors.forCode(response.topics()

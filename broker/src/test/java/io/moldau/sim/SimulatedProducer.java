@@ -17,7 +17,9 @@ import io.moldau.wire.record.Header;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +35,10 @@ final class SimulatedProducer extends SimulatedClient {
     private static final class Batch {
         private final int firstSequence;
         private final int count;
+        /// In the lane's producer epoch.
+        private int sequence;
+
+        private long firstSentNanos = -1;
         /// Of its first attempt: real clients repeat it, and a renamed topic recognizes a retry by that.
         private long timestamp;
 
@@ -60,6 +66,12 @@ final class SimulatedProducer extends SimulatedClient {
         /// What the payloads count from: the records of a restored cluster's earlier producer come first.
         private final int base;
 
+        /// The leader epoch in which each batch was acknowledged, by the sequence that follows it.
+        private final Map<Integer, Integer> acknowledgedIn = new HashMap<>();
+
+        private short producerEpoch;
+        private boolean needsNewEpoch;
+        private int nextSequence;
         private int next;
         private int acknowledged;
         private int inFlight;
@@ -150,10 +162,30 @@ final class SimulatedProducer extends SimulatedClient {
                 int count = 1 + random().nextInt(4);
                 lane.batches.addLast(new Batch(lane.next, count));
                 lane.next += count;
+                assignSequence(lane, lane.batches.getLast());
             }
             pump(lane);
         }
         later(random().nextInt(2 * meanPauseMs), "produce", this::work);
+    }
+
+    private static void assignSequence(Lane lane, Batch batch) {
+        batch.sequence = lane.nextSequence;
+        lane.nextSequence += batch.count;
+    }
+
+    /// As the Java client does when a partition has lost its acknowledged batches.
+    private static void beginEpoch(Lane lane) {
+        lane.needsNewEpoch = false;
+        lane.producerEpoch++;
+        lane.nextSequence = 0;
+        lane.acknowledgedIn.clear();
+        for (Batch batch : lane.batches) {
+            assignSequence(lane, batch);
+            batch.sentBefore = false;
+            batch.laterSent = 0;
+            batch.laterAcknowledged = false;
+        }
     }
 
     private void pump(Lane lane) {
@@ -170,6 +202,9 @@ final class SimulatedProducer extends SimulatedClient {
             return;
         }
         lane.retrying = false;
+        if (lane.needsNewEpoch) {
+            beginEpoch(lane);
+        }
         boolean first = true;
         for (Batch batch : lane.batches) {
             if (lane.inFlight >= MAX_IN_FLIGHT) {
@@ -187,7 +222,10 @@ final class SimulatedProducer extends SimulatedClient {
                     batch.timestamp = milliseconds() - cluster().scenario().recordAgeMs();
                     before(lane, batch).forEach(earlier -> earlier.laterSent++);
                 }
-                send(lane, batch, registration.leader());
+                if (batch.firstSentNanos < 0) {
+                    batch.firstSentNanos = scheduler().now();
+                }
+                send(lane, batch, registration.leader(), registration.leaderEpoch());
                 if (again) {
                     // What is sent again goes alone, or the leader could have forgotten it behind what follows.
                     return;
@@ -203,7 +241,7 @@ final class SimulatedProducer extends SimulatedClient {
         return lane.batches.stream().takeWhile(it -> it != batch);
     }
 
-    private void send(Lane lane, Batch batch, int leader) {
+    private void send(Lane lane, Batch batch, int leader, int leaderEpoch) {
         batch.inFlight = true;
         lane.inFlight++;
         var topic = new TopicProduceData().setTopicId(lane.partition.topicId()).setName(lane.partition.topic());
@@ -225,6 +263,7 @@ final class SimulatedProducer extends SimulatedClient {
                             response.responses().getFirst().partitionResponses().getFirst();
                     Errors error = Errors.forCode(answer.errorCode());
                     if (error == Errors.NONE) {
+                        noteAgreement(lane, batch, leaderEpoch, answer.baseOffset());
                         acknowledged(lane, batch, leader, answer.baseOffset());
                     } else {
                         failed(lane, batch, leader, error, answer.errorMessage());
@@ -233,7 +272,7 @@ final class SimulatedProducer extends SimulatedClient {
     }
 
     private ByteBuffer bytes(Lane lane, Batch batch) {
-        var builder = new BatchBuilder().producer(producerId, (short) 0, batch.firstSequence);
+        var builder = new BatchBuilder().producer(producerId, lane.producerEpoch, batch.sequence);
         long timestamp = batch.timestamp;
         for (int i = 0; i < batch.count; i++) {
             int sequence = lane.base + batch.firstSequence + i;
@@ -254,6 +293,24 @@ final class SimulatedProducer extends SimulatedClient {
             }
         }
         return builder.build();
+    }
+
+    private void noteAgreement(Lane lane, Batch batch, int leaderEpoch, long baseOffset) {
+        if (cluster().agreement() instanceof AgreementChecker agreement) {
+            lane.acknowledgedIn.put(batch.sequence + batch.count, leaderEpoch);
+            for (int i = 0; i < batch.count; i++) {
+                long content = new Payload(number, batch.firstSequence + i).packed();
+                agreement.acknowledged(new AgreementChecker.Acknowledged(
+                        lane.partition, baseOffset + i, content, leaderEpoch, batch.firstSentNanos));
+            }
+        }
+    }
+
+    /// Whether an unclean election may have lost the batch before this one.
+    private boolean followsLoss(Lane lane, Batch batch) {
+        return cluster().agreement() instanceof AgreementChecker agreement
+                && lane.acknowledgedIn.get(batch.sequence) instanceof Integer leaderEpoch
+                && agreement.mayHaveLost(lane.partition, leaderEpoch);
     }
 
     private void acknowledged(Lane lane, Batch batch, int leader, long baseOffset) {
@@ -299,7 +356,10 @@ final class SimulatedProducer extends SimulatedClient {
                 boolean refused = batch.sentFirst
                         && cluster().operator() == null
                         && cluster().checks().leads(leader, lane.partition);
-                if (refused && batch.laterAcknowledged && batch.laterSent >= MAX_IN_FLIGHT) {
+                if (refused && followsLoss(lane, batch)) {
+                    cluster().log().note(this, "new producer epoch", lane.partition.topicPartition());
+                    lane.needsNewEpoch = true;
+                } else if (refused && batch.laterAcknowledged && batch.laterSent >= MAX_IN_FLIGHT) {
                     // It is written, as the next ones could otherwise not be.
                     lane.batches.remove(batch);
                 } else if (refused) {

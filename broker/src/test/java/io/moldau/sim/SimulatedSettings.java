@@ -75,7 +75,7 @@ final class SimulatedSettings extends BrokerSettings {
         if (Tiering.isIn(seed)) {
             all.putAll(Tiering.nodeSettings());
         }
-        if (Deletions.isIn(seed)) {
+        if (Deletions.isIn(seed) || UncleanElections.isIn(seed)) {
             all.put("log.retention.check.interval.ms", Integer.toString(Deletions.RETENTION_CHECK_MS));
         }
         return NodeConfig.fromProperties(all);

@@ -159,6 +159,12 @@ class SimulationTest {
                 .contains("lasting fault");
     }
 
+    @Test
+    void replicasAgreeAfterUncleanElections() throws Exception {
+        assertThat(assertHold(UncleanElections.FIRST_SEED, Long.getLong("moldau.unclean.seeds", LONG ? 200 : 6)))
+                .contains("new producer epoch");
+    }
+
     /// @return the kinds of events that happened
     private Set<String> assertHold(long first, long count) throws Exception {
         return SeedRun.assertHold(scratch, first, seed -> seed < first + count);
