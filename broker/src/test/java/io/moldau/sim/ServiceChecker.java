@@ -120,12 +120,28 @@ final class ServiceChecker {
                         .anyMatch(other -> one != other && cluster.network().connects(one, other.id())));
     }
 
-    /// A fault that `brokers.md` states: a leader without links stays if its followers leave the ISR first.
+    /// A fault that `brokers.md` states: a leader without links whose followers have left the ISR stays in a flushed
+    /// topic, and while nothing shows that they reach each other.
     private boolean isKnownOutage(PartitionRegistration partition) {
         ClusterImage brokers = cluster.checks().metadata().image().cluster();
         int leader = partition.leader();
+        boolean marked = brokers.mode(leader).unreachable();
         return partition.isr().size() == 1
-                && (brokers.mode(leader).unreachable() || faults.hasLinkFaultsWithoutCommonEnd(leader));
+                && (marked || faults.hasLinkFaultsWithoutCommonEnd(leader))
+                && (cluster.scenario().forcing() == Scenario.Forcing.COMMITS
+                        || partition.elr().stream()
+                                .filter(next -> !brokers.mode(next).unreachable())
+                                .noneMatch(next -> marked || isFollowedElsewhere(next, partition)));
+    }
+
+    private boolean isFollowedElsewhere(int next, PartitionRegistration partition) {
+        return cluster.checks().metadata().image().topics().topics().stream()
+                .flatMap(topic -> topic.partitions().values().stream())
+                .filter(other -> other.leader() == next)
+                .flatMap(other -> other.isr().stream())
+                .anyMatch(id -> id != next
+                        && id != partition.leader()
+                        && partition.replicas().contains(id));
     }
 
     /// An unfit controller must be replaced, so the link to it is no excuse.

@@ -432,6 +432,10 @@ final class BrokerLiveness {
                         !record.getBrokerMode().getUnreachable())));
     }
 
+    BrokenLinks brokenLinks() {
+        return unreachable.links();
+    }
+
     /// As [UnreachableBrokers#mayTakeOver].
     boolean mayTakeOver(PartitionRegistration partition, int replica) {
         return unreachable.mayTakeOver(queue.image().cluster(), partition, replica, time.nanoseconds());

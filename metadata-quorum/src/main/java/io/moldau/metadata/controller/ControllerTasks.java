@@ -6,6 +6,7 @@ import io.moldau.metadata.controller.op.LeaveFullDirectories;
 import io.moldau.metadata.controller.op.LostDirectories;
 import io.moldau.metadata.controller.op.PermitStop;
 import io.moldau.metadata.controller.op.StoreWriteCounts;
+import io.moldau.metadata.controller.op.StrandedLeaders;
 import io.moldau.metadata.controller.op.TrashPolicy;
 import io.moldau.metadata.controller.op.VacateBrokers;
 import io.moldau.metadata.record.MetadataRecords;
@@ -31,6 +32,7 @@ final class ControllerTasks {
                 endStopPermissions(parts),
                 endLostDirectoryMarks(parts),
                 vacateBrokers(parts),
+                replaceStrandedLeaders(parts),
                 balanceLeaders(parts),
                 expireDelegationTokens(parts),
                 purgeTrash(parts),
@@ -114,6 +116,25 @@ final class ControllerTasks {
             }
             return false;
         });
+    }
+
+    private static ControllerTask<Integer> replaceStrandedLeaders(ControllerParts p) {
+        BrokenLinks links = p.liveness().brokenLinks();
+        return new ControllerTask<>(
+                "replaceStrandedLeaders",
+                0,
+                1_000,
+                _ -> !links.lasting(p.time().nanoseconds()).isEmpty(),
+                image ->
+                        new StrandedLeaders(image, p.settings(), links, p.time().nanoseconds()).plan(),
+                replaced -> {
+                    if (replaced > 0) {
+                        LOG.warn(
+                                "replaced leaders that too few replicas reach for min.insync.replicas: partitions={}",
+                                replaced);
+                    }
+                    return replaced > 0;
+                });
     }
 
     private static ControllerTask<Boolean> balanceLeaders(ControllerParts p) {

@@ -1,12 +1,12 @@
 package io.moldau.metadata.controller;
 
+import io.moldau.metadata.controller.BrokenLinks.Link;
 import io.moldau.metadata.image.BrokerMode;
 import io.moldau.metadata.image.ClusterImage;
 import io.moldau.metadata.message.ReportSilenceRequest;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.record.MetadataRecord;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,56 +25,44 @@ import java.util.stream.Collectors;
 /// Transactions and share groups need a link between any two leaders. So if the controller connects to both ends of
 /// the broken links, and one reported broker is at an end of them all, that broker is marked after a delay.
 ///
-/// Pure: the caller makes the connections. Owned by the controller's thread. It holds one report for each broker,
-/// and one entry for each link of a marked broker.
+/// Pure: the caller makes the connections. Owned by the controller's thread. It holds one entry for each link of
+/// a marked broker.
 final class UnreachableBrokers {
-
-    /// Followers repeat their reports four times a second.
-    private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /// Longer than the fencing of a hung broker, whose kernel still accepts connections.
-    private static final long BROKEN_LINK_NANOS = TimeUnit.SECONDS.toNanos(5);
-
     private static final int NONE = -1;
 
-    /// A follower gets no response from a leader.
-    private record BrokenLink(int follower, int leader) {
-        boolean has(int brokerId) {
-            return follower == brokerId || leader == brokerId;
-        }
-    }
-
-    private record Report(List<Integer> leaders, long nanos) {}
-
-    private final Map<Integer, Report> reports = new HashMap<>();
+    private final BrokenLinks reports = new BrokenLinks();
     private boolean probing;
     private boolean pausing;
     private long probedNanos;
     // Of the last round.
     private boolean trusted;
     private Set<Integer> reached = Set.of();
-    private List<BrokenLink> reported = List.of();
+    private List<Link> reported = List.of();
 
     /// Reported while one end has had the mode. A follower stops reporting before it has fetched its backlog.
-    private final Set<BrokenLink> wasBroken = new HashSet<>();
+    private final Set<Link> wasBroken = new HashSet<>();
 
     private int suspect = NONE;
     private long suspectedNanos;
 
     /// @param request of a registered broker
     void add(ReportSilenceRequest request, long nowNanos) {
-        reports.put(request.getBrokerId(), new Report(request.getUnresponsiveLeadersList(), nowNanos));
+        reports.add(request.getBrokerId(), request.getUnresponsiveLeadersList(), nowNanos);
+    }
+
+    BrokenLinks links() {
+        return reports;
     }
 
     /// Whether to connect to all active brokers now. The round must be ended by [#probed].
     boolean beginRound(ClusterImage cluster, long nowNanos) {
-        dropOldReports(nowNanos);
         if (probing || (pausing && nowNanos - probedNanos < ROUND_NANOS)) {
             return false;
         }
-        probing = reports.values().stream().flatMap(it -> it.leaders().stream()).anyMatch(cluster::isActive)
+        probing = reports.reported(nowNanos).stream().anyMatch(link -> cluster.isActive(link.leader()))
                 || cluster.modeMap().entrySet().stream()
                         .anyMatch(it -> it.getValue().unreachable()
                                 && (cluster.isActive(it.getKey()) || cluster.broker(it.getKey()) == null));
@@ -94,16 +82,13 @@ final class UnreachableBrokers {
     ///
     /// @param accepted by broker id, whether it accepted the connection
     List<MetadataRecord> plan(ClusterImage cluster, Map<Integer, Boolean> accepted, long nowNanos) {
-        dropOldReports(nowNanos);
         var records = new ArrayList<MetadataRecord>();
         reached = accepted.keySet().stream().filter(accepted::get).collect(Collectors.toSet());
-        reported = reports.entrySet().stream()
-                .flatMap(it -> it.getValue().leaders().stream().map(leader -> new BrokenLink(it.getKey(), leader)))
-                .toList();
+        reported = reports.reported(nowNanos);
         wasBroken.removeIf(link -> !cluster.mode(link.leader()).unreachable()
                 && !cluster.mode(link.follower()).unreachable());
         wasBroken.addAll(reported);
-        List<BrokenLink> links = reported.stream()
+        List<Link> links = reported.stream()
                 .filter(link -> reached.contains(link.follower()) && reached.contains(link.leader()))
                 .toList();
         cluster.modeMap().forEach((id, mode) -> {
@@ -119,14 +104,14 @@ final class UnreachableBrokers {
         }
         accepted.forEach((id, reached) -> {
             BrokerMode mode = cluster.mode(id);
-            if (!reached && !mode.unreachable() && cluster.isActive(id) && isReported(id, accepted)) {
+            if (!reached && !mode.unreachable() && cluster.isActive(id) && isReported(id)) {
                 records.add(mode.withUnreachable(true).toRecord(id));
             }
         });
         boolean first = records.isEmpty()
                 && accepted.keySet().stream().noneMatch(id -> cluster.mode(id).unreachable());
         suspect(first ? commonEnd(links) : NONE, nowNanos);
-        if (cluster.isActive(suspect) && nowNanos - suspectedNanos >= BROKEN_LINK_NANOS) {
+        if (cluster.isActive(suspect) && nowNanos - suspectedNanos >= BrokenLinks.LASTING_NANOS) {
             records.add(cluster.mode(suspect).withUnreachable(true).toRecord(suspect));
         }
         return records;
@@ -136,7 +121,7 @@ final class UnreachableBrokers {
     /// lacks the latest records, and the leader could not follow it. The exception is a partition without another
     /// candidate, if two followers cannot reach its leader, or one and this controller while the leader can follow.
     boolean mayTakeOver(ClusterImage cluster, PartitionRegistration partition, int replica, long nowNanos) {
-        if (!trusted || nowNanos - probedNanos > BROKEN_LINK_NANOS) {
+        if (!trusted || nowNanos - probedNanos > BrokenLinks.LASTING_NANOS) {
             // This controller has just become active, or its own network may be at fault.
             return false;
         }
@@ -151,16 +136,16 @@ final class UnreachableBrokers {
                         && cluster.isActive(id)
                         && cluster.mode(id).shouldLead());
         long witnesses = partition.isr().stream()
-                .filter(id -> reported.contains(new BrokenLink(id, leader)))
+                .filter(id -> reported.contains(new Link(id, leader)))
                 .count();
-        boolean couldFollow = !wasBroken.contains(new BrokenLink(leader, replica));
+        boolean couldFollow = !wasBroken.contains(new Link(leader, replica));
         return !hasOther && (witnesses > 1 || (witnesses > 0 && couldFollow && !reached.contains(leader)));
     }
 
     /// Only a reported broker: the followers of one that only reports can still fetch. Of a pair either would do.
-    private static int commonEnd(List<BrokenLink> links) {
+    private static int commonEnd(List<Link> links) {
         return links.stream()
-                .map(BrokenLink::leader)
+                .map(Link::leader)
                 .distinct()
                 .filter(id -> links.stream().allMatch(link -> link.has(id)))
                 .max(Integer::compare)
@@ -174,13 +159,7 @@ final class UnreachableBrokers {
         }
     }
 
-    private boolean isReported(int leader, Map<Integer, Boolean> accepted) {
-        return reports.entrySet().stream()
-                .anyMatch(it -> accepted.getOrDefault(it.getKey(), false)
-                        && it.getValue().leaders().contains(leader));
-    }
-
-    private void dropOldReports(long nowNanos) {
-        reports.values().removeIf(report -> nowNanos - report.nanos() > FRESH_NANOS);
+    private boolean isReported(int leader) {
+        return reported.stream().anyMatch(link -> link.leader() == leader && reached.contains(link.follower()));
     }
 }
