@@ -79,7 +79,9 @@ final class StateResumption {
                 ? null
                 : "The share group '" + key.groupId() + "' gets no records of " + partition.topicPartition()
                         + " until this broker has found its position in the log (" + known.reason()
-                        + "). Bring tiered storage online; this broker's log has details.";
+                        + "). Bring the other replicas"
+                        + (partition.tier().pointer().hasRecords() ? " and tiered storage" : "")
+                        + " online; this broker's log has details.";
     }
 
     /// Retention distrusts such a position once the log's epochs no longer reach back to it.
