@@ -29,6 +29,9 @@ final class FollowerAppends {
     /// A replica whose last fetch was smaller needs no turn, so that many small ones are copied together.
     private static final int LARGE_FETCH_BYTES = 256 << 10;
 
+    /// Twice librdkafka's default `message.timeout.ms`, which is longer than Java's.
+    private static final long RETRY_MS = 600_000;
+
     private final Partition partition;
     private final PartitionLog log;
     private final CompactedCopy compactedCopy;
@@ -386,10 +389,12 @@ final class FollowerAppends {
         if (producers.isEmpty()) {
             return;
         }
-        // The markers of open transactions may be in the tier, where no fetch from this offset would bring them.
+        // The tier has the markers of open transactions, and the batches that a producer may still retry.
+        long recentMs = partition.services.time().milliseconds() - RETRY_MS;
         TierPointer tier = partition.tier().pointer();
-        boolean needsTier =
-                tier.hasRecords() && producers.stream().anyMatch(it -> it.currentTransactionStartOffset() >= 0);
+        boolean needsTier = tier.hasRecords()
+                && producers.stream()
+                        .anyMatch(it -> it.currentTransactionStartOffset() >= 0 || it.lastTimestamp() > recentMs);
         log.truncateFullyAndStartAt(needsTier ? Math.min(offset, tier.startOffset()) : offset);
     }
 

@@ -34,6 +34,7 @@ class DeletedEpochsTest {
     private static final long PRODUCER = 7;
 
     private final ReplicaCluster cluster = new ReplicaCluster(1, 1, 1, 2);
+    private long timestamp = 1;
 
     @AfterEach
     void noFaults() {
@@ -142,6 +143,31 @@ class DeletedEpochsTest {
         produce(1, false, "retried");
 
         assertThat(broker(1).values()).containsExactly("c", "retried");
+    }
+
+    @Test
+    void anEmptiedLogRecognisesTheRetryOfARecentBatch() {
+        theFirstLeadsAloneAfterOneRecord();
+        cluster.leadUncleanly(1);
+        broker(2).restart();
+        cluster.pass(2_000);
+        cluster.lead(2, List.of(1, 2));
+        cluster.pass(600);
+        timestamp = cluster.time.milliseconds();
+        produce(2, false, "once");
+        cluster.pass(1_100);
+        broker(1).partition().log().roll();
+        broker(1).partition().log().advanceLogStartOffset(2);
+        broker(1).partition().log().deleteOldSegments(cluster.time.milliseconds());
+        broker(1).flush();
+        broker(1).checkpoint();
+        broker(1).crash(false);
+        theSecondUploadsUpTo(2);
+        theFirstReturnsAndLeads();
+
+        produce(1, false, "once");
+
+        assertThat(broker(1).partition().logEndOffset()).isEqualTo(2);
     }
 
     @Test
@@ -345,7 +371,7 @@ class DeletedEpochsTest {
         var batch = new BatchBuilder()
                 .producer(PRODUCER, (short) 0, 0)
                 .transactional(transactional)
-                .append(1L, null, value.getBytes(UTF_8));
+                .append(timestamp, null, value.getBytes(UTF_8));
         broker(id).append(batch.build(), AppendTerms.CLIENT_ALL, () -> {});
     }
 
