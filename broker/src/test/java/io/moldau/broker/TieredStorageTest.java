@@ -1,6 +1,5 @@
 package io.moldau.broker;
 
-import java.util.concurrent.ExecutionException;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -456,18 +455,8 @@ class TieredStorageTest {
         }
         send("unclean");
 
-        assertThatThrownBy(() -> alter(topic, "remote.storage.enable", "true"))
-                .hasMessageContaining("orders-0 has had an unclean election");
+        alter(topic, "remote.storage.enable", "true");
         LiveFiles.mountAgain(unmounted, store());
-        await("the deletion of the former tier", () -> {
-            try {
-                alter(topic, "remote.storage.enable", "true");
-                return true;
-            } catch (ExecutionException e) {
-                assertThat(e).hasMessageContaining("has had an unclean election");
-                return false;
-            }
-        });
 
         for (int i = 0; i < 25; i++) {
             send("later");

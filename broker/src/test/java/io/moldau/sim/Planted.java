@@ -242,6 +242,10 @@ public final class Planted {
         return true;
     }
 
+    public static boolean alwaysTiered(Object settings) {
+        return true;
+    }
+
     public static long nothingDeleted(Object deleted) {
         return 0;
     }

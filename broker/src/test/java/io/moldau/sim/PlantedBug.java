@@ -425,7 +425,13 @@ enum PlantedBug {
                     "",
                     "io/moldau/metadata/partition/PartitionRegistration",
                     "uncleanEpoch",
-                    "zero"));
+                    "zero"),
+            new Swap(
+                    "io/moldau/broker/replica/FormerTier",
+                    "needsReset",
+                    "io/moldau/broker/config/TierSettings",
+                    "enabled",
+                    "alwaysTiered"));
 
     /// One kind of call.
     ///

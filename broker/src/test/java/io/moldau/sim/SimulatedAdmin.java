@@ -346,10 +346,7 @@ final class SimulatedAdmin extends SimulatedClient {
             Errors error = response instanceof IncrementalAlterConfigsResponseData altered
                     ? Errors.forCode(altered.responses().getFirst().errorCode())
                     : error(failure);
-            // Tiering cannot be switched on while a former tier has pieces from before an unclean election.
-            Errors refusal =
-                    UncleanElections.isIn(cluster().seed()) ? Errors.INVALID_CONFIG : Errors.UNKNOWN_TOPIC_OR_PARTITION;
-            done(task, error, task instanceof Task.SetOfTopic ? Set.of(refusal) : Set.of());
+            done(task, error, task instanceof Task.SetOfTopic ? Set.of(Errors.UNKNOWN_TOPIC_OR_PARTITION) : Set.of());
         });
     }
 

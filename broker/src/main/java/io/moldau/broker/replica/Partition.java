@@ -122,6 +122,9 @@ public final class Partition {
     /// The last leader epoch in which this replica or its leader found no later pieces in the store, or -1.
     volatile int tierCheckedEpoch = -1;
 
+    /// The leader epoch in which the controller has reset the [FormerTier], or -1.
+    volatile int tierResetEpoch = -1;
+
     final TierHandover handover = new TierHandover();
 
     /// Owned by the mailbox: the last leader epoch in which this replica followed outside the ISR.
@@ -354,6 +357,9 @@ public final class Partition {
             MissedDeletion.apply(this);
         } else if (settings.tier().enabled() && tier().defersElection(elected.leaderEpoch())) {
             defer(elected);
+        } else if (FormerTier.needsReset(this, elected.leaderEpoch())) {
+            defer(elected);
+            FormerTier.reset(this, elected.leaderEpoch());
         } else if (flushes.mustFlushBeforeLeading(elected)) {
             defer(elected);
             flushes.flushAndResumeElection();
@@ -433,6 +439,10 @@ public final class Partition {
     void updateSettings(TopicSettings topicSettings) {
         mailbox.change(() -> {
             long start = logStartOffset();
+            if (settings.tier().enabled() && !topicSettings.tier().enabled()) {
+                // An election may wait for the store. This runs after the change.
+                resumeElection();
+            }
             settings = topicSettings;
             log.updateConfig(topicSettings.log());
             if (logStartOffset() != start) {

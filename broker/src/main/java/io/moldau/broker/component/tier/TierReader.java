@@ -18,6 +18,7 @@ import io.moldau.log.piece.PieceIndex.Chunk;
 import io.moldau.log.piece.Pieces;
 import io.moldau.log.store.ObjectStore;
 import io.moldau.log.store.StoreException;
+import io.moldau.metadata.controller.op.CommitTier;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TierPointer;
 import io.moldau.wire.protocol.BufferRecords;
@@ -356,6 +357,11 @@ public final class TierReader implements RemoteLog {
     @Override
     public void deleteBefore(Partition partition, int leaderEpoch, long offset) {
         tiers.deleteBefore(partition, leaderEpoch, offset);
+    }
+
+    @Override
+    public CompletableFuture<?> resetPointer(Partition partition, int leaderEpoch) {
+        return tiers.commitStart(partition, leaderEpoch, CommitTier.RESET);
     }
 
     @Override

@@ -174,8 +174,7 @@ public final class TierStore {
     CompletableFuture<?> commitStart(Partition partition, int leaderEpoch, long offset) {
         return commit(CommitTierRequest.newBuilder()
                 .setLeaderEpoch(leaderEpoch)
-                .setStart(TierPointer.NONE
-                        .startingAt(offset)
+                .setStart(new TierPointer(0, offset, 0, -1, 0, "")
                         .toRecord(
                                 partition.topicId(), partition.topicPartition().partition())));
     }

@@ -2,7 +2,6 @@ package io.moldau.metadata.controller.op;
 
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
-import io.moldau.common.MoldauVersion;
 import io.moldau.common.Uuid;
 import io.moldau.metadata.controller.ControllerResult;
 import io.moldau.metadata.controller.NodeCall;
@@ -17,12 +16,14 @@ import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.PartitionTierRecord;
 import io.moldau.metadata.record.RemovedTierRecord;
 import java.util.List;
-import java.util.Map;
 
 /// Changes the metadata of tiered storage. This is the fence: a deposed leader can upload, but never commit.
 public final class CommitTier {
     /// With any leader epoch above them, a generation still has the 18 digits that an object's name allows.
     private static final int GENERATION_BITS = 24;
+
+    /// In place of a log start: reset the pointer of a tier that is switched off. Earlier releases change nothing.
+    public static final long RESET = -1;
 
     public static final NodeCall<CommitTierRequest, CommitTierResponse> CALL = new NodeCall<>(
             "commitTier",
@@ -62,9 +63,11 @@ public final class CommitTier {
                 Uuid topicId = MetadataRecords.uuid(start.getTopicId());
                 TierPointer current = ledBySender(image, request, start);
                 boolean isFirst = !image.tiers().pointers(topicId).containsKey(start.getPartitionId());
-                record.setPartitionTier((isFirst ? first(request.getLeaderEpoch()) : current)
-                        .startingAt(start.getStartOffset())
-                        .toRecord(topicId, start.getPartitionId()));
+                TierPointer known = isFirst ? first(request.getLeaderEpoch()) : current;
+                TierPointer next = start.getStartOffset() == RESET
+                        ? TierSwitch.resetWhileOff(image, topicId, known)
+                        : known.startingAt(start.getStartOffset());
+                record.setPartitionTier(next.toRecord(topicId, start.getPartitionId()));
             }
             case PURGED_TOPIC ->
                 record.setRemovedTier(RemovedTierRecord.newBuilder()

@@ -3,6 +3,7 @@ package io.moldau.metadata.controller.op;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.MoldauVersion;
+import io.moldau.common.Uuid;
 import io.moldau.metadata.image.ConfigResource;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TierPointer;
@@ -52,32 +53,44 @@ final class TierSwitch {
         return List.of();
     }
 
-    /// Replicas ignore the pointers while tiering is off, so an unclean leader may have used their offsets again.
-    /// A pointer that applied again would make all replicas delete those records.
+    /// For an elected replica that would use the pointer's offsets again.
+    static TierPointer resetWhileOff(MetadataImage image, Uuid topicId, TierPointer tier) {
+        String topic = Objects.requireNonNull(image.topics().topic(topicId)).name();
+        if (isOn(image.configs().overrides(ConfigResource.topic(topic)), ENABLE)) {
+            throw new ApiException(Errors.INVALID_UPDATE_VERSION, "Tiering of " + topic + " is switched on again.");
+        }
+        return reset(tier);
+    }
+
+    /// An unclean leader has not had the pointer reset if it had no store or ran an earlier release, and all replicas
+    /// would delete its records below the log start. Elections of a recovery count as unclean, and a rebuild of the
+    /// tier needs that start.
     private static List<MetadataRecord> switchOn(MetadataImage image, TopicImage topic) {
         var records = new ArrayList<MetadataRecord>();
         image.tiers().pointers(topic.id()).forEach((index, tier) -> {
-            if (!(topic.partition(index) instanceof PartitionRegistration partition)
-                    || partition.uncleanEpoch() <= Math.max(0, tier.endEpoch())) {
-                return;
-            }
-            if (tier.hasRecords() || tier.bytes() > 0) {
-                throw new ApiException(
-                        Errors.INVALID_CONFIG,
-                        topic.name() + "-" + index + " has had an unclean election, so its former tier could replace"
-                                + " newer records. Keep " + DELETE_ON_DISABLE + "=true until its leader has deleted"
-                                + " that tier, and then set " + ENABLE + "=true again. The leader needs the store for"
-                                + " that, and up to remote.log.manager.task.interval.ms.");
-            }
-            if (tier.startOffset() > 0) {
-                // The new generation rejects a commit that is in flight. The manifest lists objects to delete.
-                var reset = new TierPointer(tier.generation() + 1, 0, 0, -1, 0, tier.manifest());
+            if (!image.isRecoveryUnfinished()
+                    && !hasPieces(tier)
+                    && tier.startOffset() > 0
+                    && topic.partition(index) instanceof PartitionRegistration partition
+                    && partition.uncleanEpoch() > Math.max(0, tier.endEpoch())) {
                 records.add(MetadataRecord.newBuilder()
-                        .setPartitionTier(reset.toRecord(topic.id(), index))
+                        .setPartitionTier(reset(tier).toRecord(topic.id(), index))
                         .build());
             }
         });
         return records;
+    }
+
+    /// Pieces are left to the sweep, and the new generation rejects a commit that would keep their log start. A
+    /// manifest without pieces stays, because it lists objects to delete.
+    private static TierPointer reset(TierPointer tier) {
+        return hasPieces(tier)
+                ? new TierPointer(tier.generation() + 1, 0, 0, -1, 0, "")
+                : new TierPointer(tier.generation(), 0, 0, -1, 0, tier.manifest());
+    }
+
+    private static boolean hasPieces(TierPointer tier) {
+        return tier.hasRecords() || tier.bytes() > 0;
     }
 
     private static boolean isOn(Map<String, String> overrides, String key) {

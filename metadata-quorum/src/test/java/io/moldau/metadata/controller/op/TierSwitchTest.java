@@ -1,16 +1,16 @@
 package io.moldau.metadata.controller.op;
 
-import io.moldau.metadata.record.FeatureLevelRecord;
-import io.moldau.common.MoldauVersion;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.common.MoldauVersion;
 import io.moldau.common.Uuid;
 import io.moldau.metadata.controller.TestImages;
 import io.moldau.metadata.image.ConfigResource;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TierPointer;
 import io.moldau.metadata.record.ConfigRecord;
+import io.moldau.metadata.record.FeatureLevelRecord;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.PartitionRecord;
@@ -44,11 +44,14 @@ class TierSwitchTest {
 
     @ParameterizedTest
     @CsvSource({"0, 40", "30, 40", "45, 40"})
-    void piecesFromBeforeAnUncleanElectionMustBeDeletedFirst(long start, long end) {
-        MetadataImage image = image(false, new TierPointer(7, start, end, 2, 100, "m"), 3);
+    void piecesAreGivenUpOnlyByALeaderAndWhileTieringIsOff(long start, long end) {
+        var tier = new TierPointer(7, start, end, 2, 100, "m");
 
-        assertThatThrownBy(() -> TierSwitch.plan(image, TOPIC, ON))
-                .hasMessageContainingAll("t-0 has had an unclean election", "remote.log.delete.on.disable=true");
+        assertThat(TierSwitch.plan(image(false, tier, 3), TOPIC, ON)).isEmpty();
+        assertThat(TierSwitch.resetWhileOff(image(false, tier, 3), TOPIC_ID, tier))
+                .isEqualTo(new TierPointer(8, 0, 0, -1, 0, ""));
+        assertThatThrownBy(() -> TierSwitch.resetWhileOff(image(true, tier, 3), TOPIC_ID, tier))
+                .hasMessageContaining("switched on again");
     }
 
     @ParameterizedTest
@@ -58,12 +61,12 @@ class TierSwitchTest {
 
         MetadataImage after = TestImages.apply(image, TierSwitch.plan(image, TOPIC, ON));
 
-        assertThat(after.tiers().pointers(TOPIC_ID)).containsEntry(0, new TierPointer(8, 0, 0, -1, 0, "m"));
+        assertThat(after.tiers().pointers(TOPIC_ID)).containsEntry(0, new TierPointer(7, 0, 0, -1, 0, "m"));
     }
 
     @Test
     void aTierThatStaysOnIsNotAffectedByOtherSettings() {
-        MetadataImage image = image(true, new TierPointer(7, 30, 40, 2, 100, "m"), 3);
+        MetadataImage image = image(true, new TierPointer(7, 30, 30, -1, 0, "m"), 3);
 
         assertThat(TierSwitch.plan(image, TOPIC, Map.of("remote.storage.enable", "true", "retention.ms", "1")))
                 .isEmpty();

@@ -1,0 +1,51 @@
+package io.moldau.broker.replica;
+
+import io.moldau.common.ApiException;
+import io.moldau.log.storage.StorageException;
+import io.moldau.metadata.image.TierPointer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The pointer of a tier that is switched off applies again when it is switched on, and all replicas then delete what
+/// they have at its offsets. So a replica that would write there has the pointer reset before it leads.
+final class FormerTier {
+    private static final Logger LOG = LoggerFactory.getLogger(FormerTier.class);
+
+    private FormerTier() {}
+
+    /// Inside the mailbox.
+    static boolean needsReset(Partition partition, int leaderEpoch) {
+        var settings = partition.settings().tier();
+        if (settings.enabled()
+                || partition.tierResetEpoch == leaderEpoch
+                || partition.services.remote().get() == null
+                || !(settings.pointers().get(partition.topicPartition().partition()) instanceof TierPointer tier)) {
+            return false;
+        }
+        try {
+            return partition.logEndOffset() < tier.startOffset()
+                    || partition.tier().conflicts(tier);
+        } catch (ApiException | StorageException e) {
+            // The election reads the log again, and handles its failure.
+            LOG.warn("Cannot compare a log with its former tier partition={}", partition.topicPartition(), e);
+            return false;
+        }
+    }
+
+    /// Resumes the deferred election once that is committed. After a failure, the tier's task resumes it.
+    static void reset(Partition partition, int leaderEpoch) {
+        if (partition.services.remote().get() instanceof RemoteLog remote) {
+            var _ = remote.resetPointer(partition, leaderEpoch).whenComplete((_, failure) -> {
+                if (failure == null) {
+                    partition.tierResetEpoch = leaderEpoch;
+                    partition.resumeElection();
+                } else {
+                    LOG.warn(
+                            "An election waits for the reset of a former tier partition={}: {}",
+                            partition.topicPartition(),
+                            failure.toString());
+                }
+            });
+        }
+    }
+}
