@@ -162,6 +162,11 @@ class DeletedEpochsTest {
         broker(1).flush();
         broker(1).checkpoint();
         broker(1).crash(false);
+        // Loading drops the epoch.
+        broker(1).restart();
+        cluster.settle();
+        assertThat(broker(1).partition().log().activeProducers()).hasSize(1);
+        broker(1).crash(false);
         theSecondUploadsUpTo(2);
         theFirstReturnsAndLeads();
 
