@@ -49,7 +49,8 @@ final class ResponseWatch {
             }
             long agoMs = Math.floorDiv(activity.takeResponseAgeNanos(id), 1_000_000);
             PeerSilence peer = watched.get(id);
-            if (peer == null || peer.brokerEpoch() != broker.epoch()) {
+            // A probe can succeed before a fetch does, which must not end the watch on a leader.
+            if (peer == null || peer.brokerEpoch() != broker.epoch() || (!peer.isProbed() && activity.follows(id))) {
                 peer = new PeerSilence(broker.epoch());
                 watched.put(id, peer);
                 agoMs = 0;
