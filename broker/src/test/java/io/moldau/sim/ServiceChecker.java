@@ -121,7 +121,7 @@ final class ServiceChecker {
     }
 
     /// A fault that `brokers.md` states: a leader without links whose followers have left the ISR stays in a flushed
-    /// topic, and while nothing shows that they reach each other.
+    /// topic, and while nothing shows that they reach each other and that it cannot reach them.
     private boolean isKnownOutage(PartitionRegistration partition) {
         ClusterImage brokers = cluster.checks().metadata().image().cluster();
         int leader = partition.leader();
@@ -131,7 +131,14 @@ final class ServiceChecker {
                 && (cluster.scenario().forcing() == Scenario.Forcing.COMMITS
                         || partition.elr().stream()
                                 .filter(next -> !brokers.mode(next).unreachable())
-                                .noneMatch(next -> marked || isFollowedElsewhere(next, partition)));
+                                .noneMatch(next ->
+                                        marked || (isFollowedElsewhere(next, partition) && isMissedBy(leader, next))));
+    }
+
+    /// A hazard means that the broker has reported that link.
+    private boolean isMissedBy(int broker, int other) {
+        return cluster.node(broker).process() instanceof SimulatedNode.Process process
+                && process.hazards().all().stream().anyMatch(it -> it.subject().equals("link to broker " + other));
     }
 
     private boolean isFollowedElsewhere(int next, PartitionRegistration partition) {

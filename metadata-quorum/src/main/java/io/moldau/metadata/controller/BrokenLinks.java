@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 
 /// From which brokers each broker gets no response, and since when it has reported that.
 ///
-/// Pure. Owned by the controller's thread. It holds one report for each broker.
+/// Pure. Owned by the controller's thread. It holds one report for each broker, and a time for each link in those.
 public final class BrokenLinks {
 
     /// Followers repeat their reports four times a second.
@@ -27,6 +27,7 @@ public final class BrokenLinks {
     private record Report(Map<Integer, Long> sinceNanos, long nanos) {}
 
     private final Map<Integer, Report> reports = new HashMap<>();
+    private final Map<Link, Long> lastNanos = new HashMap<>();
 
     public void add(int follower, List<Integer> leaders, long nowNanos) {
         dropOld(nowNanos);
@@ -34,6 +35,13 @@ public final class BrokenLinks {
         var since = new HashMap<Integer, Long>();
         leaders.forEach(leader -> since.put(leader, before.getOrDefault(leader, nowNanos)));
         reports.put(follower, new Report(since, nowNanos));
+        leaders.forEach(leader -> lastNanos.put(new Link(follower, leader), nowNanos));
+    }
+
+    /// Also those that have just returned: when a fault ends, its links return one by one.
+    public List<Link> recent(long nowNanos) {
+        dropOld(nowNanos);
+        return List.copyOf(lastNanos.keySet());
     }
 
     public List<Link> reported(long nowNanos) {
@@ -55,5 +63,6 @@ public final class BrokenLinks {
 
     private void dropOld(long nowNanos) {
         reports.values().removeIf(report -> nowNanos - report.nanos() > FRESH_NANOS);
+        lastNanos.values().removeIf(nanos -> nowNanos - nanos > LASTING_NANOS);
     }
 }

@@ -59,6 +59,9 @@ public final class SilenceReports {
     private final Map<Integer, Report> reports = new HashMap<>();
     private final Map<Integer, Fencings> fencings = new HashMap<>();
 
+    /// When each broker last missed all its peers. Links return one by one, so the last peer to respond looks hung.
+    private final Map<Integer, Long> isolatedNanos = new HashMap<>();
+
     /// Finding them scans all partitions, and reports repeat.
     private final Map<Integer, Peers> peers = new HashMap<>();
 
@@ -77,6 +80,10 @@ public final class SilenceReports {
         reports.values().removeIf(report -> nowNanos - report.nanos() > FRESH_NANOS);
         fencings.values().removeIf(earlier -> nowNanos - earlier.lastNanos() > REMEMBERED_NANOS);
         reports.put(request.getBrokerId(), new Report(request, nowNanos));
+        isolatedNanos.values().removeIf(nanos -> nowNanos - nanos > BrokenLinks.LASTING_NANOS);
+        if (missesAllPeers(request, image)) {
+            isolatedNanos.put(request.getBrokerId(), nowNanos);
+        }
         var hung = new ArrayList<Hung>();
         for (SilentBroker silent : request.getSilentList()) {
             BrokerRegistration broker = image.cluster().broker(silent.getBrokerId());
@@ -105,22 +112,23 @@ public final class SilenceReports {
         return hung;
     }
 
-    /// False if the witness misses several brokers and hears none of those that it replicates with. One that only
-    /// follows has no other peers than the leaders, which may all be in one rack. It may as well be the one that is
-    /// cut off, so it counts only against a leader that cannot serve without followers.
+    /// False if the witness has just missed all its peers. One that only follows has no other peers than the leaders,
+    /// which may all be in one rack. It may as well be the one that is cut off, so it counts only against a leader
+    /// that cannot serve without followers.
     private boolean isCredible(int witness, MetadataImage image, BooleanSupplier harmless) {
-        Report report = reports.get(witness);
-        if (report == null) {
-            return false;
-        }
-        Set<Integer> missed = report.request().getSilentList().stream()
+        return !isolatedNanos.containsKey(witness)
+                || (!peers(image.topics(), witness).leads() && harmless.getAsBoolean());
+    }
+
+    /// Whether the sender misses several brokers, and hears none of those that it replicates with.
+    private boolean missesAllPeers(ReportSilenceRequest request, MetadataImage image) {
+        Set<Integer> missed = request.getSilentList().stream()
                 .map(SilentBroker::getBrokerId)
                 .filter(image.cluster()::isActive)
                 .collect(Collectors.toSet());
-        Peers own = peers(image.topics(), witness);
-        return missed.size() == 1
-                || own.ids().stream().anyMatch(id -> image.cluster().isActive(id) && !missed.contains(id))
-                || (!own.leads() && harmless.getAsBoolean());
+        return missed.size() > 1
+                && peers(image.topics(), request.getBrokerId()).ids().stream()
+                        .noneMatch(id -> image.cluster().isActive(id) && !missed.contains(id));
     }
 
     private static boolean names(@Nullable Report report, BrokerRegistration broker, int doublings) {
@@ -159,6 +167,7 @@ public final class SilenceReports {
     void clear() {
         reports.clear();
         fencings.clear();
+        isolatedNanos.clear();
         peers.clear();
         peersOf = null;
     }

@@ -117,6 +117,21 @@ class SilenceReportsTest {
     }
 
     @Test
+    void theLastLinkToReturnAfterAFaultBetweenAllBrokersFencesNobody() {
+        partition(0, 0, 1, 2);
+        partition(1, 3, 1, 2);
+        missesBroker3 = true;
+        assertThat(List.of(report(1, 9_000), report(2, 9_000))).containsOnly(false);
+
+        missesBroker3 = false;
+        nowMs += 3_000;
+        assertThat(List.of(report(1, 12_000), report(2, 12_000))).containsOnly(false);
+
+        nowMs += 3_000;
+        assertThat(List.of(report(1, 15_000), report(2, 15_000))).containsExactly(false, true);
+    }
+
+    @Test
     void followersOfOneRackCountOnlyIfItsLeadersCannotServeWithoutThem() {
         partition(0, 0, 1, 2);
         partition(1, 3, 1, 2);

@@ -29,7 +29,7 @@ public final class StrandedLeaders {
     private final MetadataImage image;
     private final ClusterImage cluster;
     private final TopicRules topicRules;
-    private final Set<Link> reported;
+    private final Set<Link> recent;
     private final Set<Link> lasting;
 
     /// A follower would report these if they were broken.
@@ -39,7 +39,7 @@ public final class StrandedLeaders {
         this.image = image;
         this.cluster = image.cluster();
         this.topicRules = new TopicRules(image, settings);
-        this.reported = Set.copyOf(links.reported(nowNanos));
+        this.recent = Set.copyOf(links.recent(nowNanos));
         this.lasting = Set.copyOf(links.lasting(nowNanos));
         for (TopicImage topic : image.topics().topics()) {
             for (PartitionRegistration partition : topic.partitions().values()) {
@@ -93,6 +93,7 @@ public final class StrandedLeaders {
         return usable.stream()
                 .filter(next ->
                         partition.elr().contains(next) && !cluster.mode(next).unreachable())
+                .filter(next -> staysAway(partition.leader(), next))
                 .filter(next -> usable.stream()
                                 .filter(replica -> replica.equals(next) || canFollow(replica, next, partition))
                                 .count()
@@ -106,10 +107,15 @@ public final class StrandedLeaders {
                                 && record.getPartitionChange().getLeader() == next));
     }
 
+    /// After a fault in one direction, the former leader would rejoin the ISR and be elected again.
+    private boolean staysAway(int leader, int next) {
+        return cluster.mode(leader).unreachable() || lasting.contains(new Link(leader, next));
+    }
+
     /// An election loses records with `acks=1`, so it needs evidence that the fault is not between all brokers.
     private boolean canFollow(int follower, int next, PartitionRegistration partition) {
         var link = new Link(follower, next);
-        return !reported.contains(link)
+        return !recent.contains(link)
                 && (inUse.contains(link) || cluster.mode(partition.leader()).unreachable());
     }
 }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /// Broker 0 leads partition 0 alone, and broker 2 is eligible. Broker 1 follows broker 2 in partition 1.
 class StrandedLeadersTest {
     private static final Id TOPIC = MetadataRecords.id(new Uuid(70, 70));
-    private static final Map<Integer, List<Integer>> SPLIT = Map.of(1, List.of(0), 2, List.of(0));
+    private static final Map<Integer, List<Integer>> SPLIT = Map.of(0, List.of(1, 2), 1, List.of(0), 2, List.of(0));
 
     private final BrokenLinks links = new BrokenLinks();
     private MetadataImage image = TestImages.withEligibleLeaders(TestImages.withBrokers(4));
@@ -80,7 +80,21 @@ class StrandedLeadersTest {
 
     @Test
     void aFaultBetweenAllBrokersChangesNoLeader() {
-        assertThat(after(10, Map.of(1, List.of(0, 2), 2, List.of(0))).leader()).isZero();
+        assertThat(after(10, Map.of(0, List.of(1, 2), 1, List.of(0, 2), 2, List.of(0, 1)))
+                        .leader())
+                .isZero();
+
+        assertThat(after(3, SPLIT).leader()).as("while the links return").isZero();
+    }
+
+    @Test
+    void aLeaderThatCouldRejoinTheIsrStaysUnlessItIsUnreachable() {
+        Map<Integer, List<Integer>> oneWay = Map.of(1, List.of(0), 2, List.of(0));
+        assertThat(after(10, oneWay).leader()).isZero();
+
+        apply(image.cluster().mode(0).withUnreachable(true).toRecord(0));
+
+        assertThat(after(0, oneWay).leader()).isEqualTo(2);
     }
 
     @Test
