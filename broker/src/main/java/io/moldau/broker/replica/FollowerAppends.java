@@ -438,6 +438,11 @@ final class FollowerAppends {
                         .truncations()
                         .keep(log, Math.max(lost.start(), localStart), lost.end(), term);
             }
+            long uncommitted = Math.max(partition.highWatermark(), localStart);
+            if (uncommitted < Math.min(log.logEndOffset(), tier.endOffset()) && hasMissedEpoch(term)) {
+                // A replaced leader's records with acks=1 are not in the tier, although their offsets are.
+                partition.services.replication().truncations().keepIfPossible(log, uncommitted);
+            }
             keepAcknowledged(term, tier.endOffset());
             log.truncateFullyAndStartAt(tier.endOffset(), producers);
             afterCut();
@@ -459,13 +464,16 @@ final class FollowerAppends {
                 (from == 0 || offset < view.localLogStartOffset()) && from < Math.min(endAtStart, view.logEndOffset());
         TruncationGuard guard = partition.services.replication().truncations();
         // The leader can have started on a snapshot that nothing exposed, while this broker was down or nobody led.
-        boolean mayBeCommitted =
-                (from < endAtStart && guard.startedAfterCrash()) || term.leaderEpoch() > view.latestEpoch() + 1;
+        boolean mayBeCommitted = (from < endAtStart && guard.startedAfterCrash()) || hasMissedEpoch(term);
         if (from < suspectUpTo || wholeEarlierLog) {
             guard.keep(log, from, term);
         } else if (from < view.logEndOffset() && mayBeCommitted) {
             guard.keepIfPossible(log, from);
         }
+    }
+
+    private boolean hasMissedEpoch(FollowerTerm term) {
+        return term.leaderEpoch() > log.view().latestEpoch() + 1;
     }
 
     /// Inside the mailbox.

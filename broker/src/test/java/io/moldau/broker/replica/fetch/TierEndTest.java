@@ -7,8 +7,10 @@ import io.moldau.broker.replica.RemoteLog;
 import io.moldau.broker.replica.fetch.ReplicaCluster.Broker;
 import io.moldau.log.retention.RetentionPolicy;
 import io.moldau.metadata.image.TierPointer;
+import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -96,6 +98,32 @@ class TierEndTest {
 
         assertThat(broker.values()).containsExactly("new");
         assertThat(cluster.partitionState().isr()).contains(1);
+    }
+
+    @Test
+    void aReplacedLeaderCopiesItsUncommittedRecordsBeforeItRestartsAtTheTiersEnd() throws IOException {
+        cluster.pass(1200);
+        cluster.lead(1, List.of(1, 2));
+        cluster.pass(600);
+        Broker next = Objects.requireNonNull(cluster.brokers.get(2));
+        next.flush();
+        next.crash(false);
+        broker.produce("uncommitted");
+        broker.crash(false);
+        next.restart();
+        cluster.lead(2, List.of(2));
+        cluster.settle();
+        List.of("c", "d").forEach(next::produce);
+        cluster.settle();
+        next.partition().log().advanceLogStartOffset(6);
+
+        broker.restart();
+        useTier(new TierPointer(1, 0, 6, cluster.partitionState().leaderEpoch(), 100, "manifest"), 6);
+        cluster.lead(2, List.of(2));
+        cluster.pass(2000);
+
+        assertThat(broker.partition().log().view().localLogStartOffset()).isEqualTo(6);
+        assertThat(broker.storage.list(Path.of("/data"))).anyMatch(name -> name.startsWith("t-0.discarded"));
     }
 
     private void electWithTierWhoseBatchesEndAt(long batchesEnd) {
