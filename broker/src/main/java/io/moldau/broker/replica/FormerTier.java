@@ -3,6 +3,7 @@ package io.moldau.broker.replica;
 import io.moldau.common.ApiException;
 import io.moldau.log.storage.StorageException;
 import io.moldau.metadata.image.TierPointer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,20 +33,24 @@ final class FormerTier {
         }
     }
 
-    /// Resumes the deferred election once that is committed. After a failure, the tier's task resumes it.
+    /// Then resumes the deferred election, which retries after a failure.
     static void reset(Partition partition, int leaderEpoch) {
         if (partition.services.remote().get() instanceof RemoteLog remote) {
-            var _ = remote.resetPointer(partition, leaderEpoch).whenComplete((_, failure) -> {
-                if (failure == null) {
-                    partition.tierResetEpoch = leaderEpoch;
-                    partition.resumeElection();
-                } else {
-                    LOG.warn(
-                            "An election waits for the reset of a former tier partition={}: {}",
-                            partition.topicPartition(),
-                            failure.toString());
-                }
-            });
+            var _ = remote.resetPointer(partition, leaderEpoch)
+                    .whenCompleteAsync(
+                            (_, failure) -> resume(partition, leaderEpoch, failure), partition.diskThreads());
         }
+    }
+
+    private static void resume(Partition partition, int leaderEpoch, @Nullable Throwable failure) {
+        if (failure == null) {
+            partition.tierResetEpoch = leaderEpoch;
+        } else {
+            LOG.warn(
+                    "An election waits for the reset of a former tier partition={}: {}",
+                    partition.topicPartition(),
+                    failure.toString());
+        }
+        partition.resumeElection();
     }
 }

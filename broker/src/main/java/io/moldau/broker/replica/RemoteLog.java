@@ -42,7 +42,8 @@ public interface RemoteLog {
     /// Commits a log start offset, with retries while the replica leads in that epoch. Never waits.
     void deleteBefore(Partition partition, int leaderEpoch, long offset);
 
-    /// Has the controller reset the pointer of a tier that is switched off. Needs no store, and never waits.
+    /// Has the controller reset the pointer of a tier that is switched off. Needs no store, and never waits. A
+    /// failure arrives after a pause, so that it can be retried at once.
     CompletableFuture<?> resetPointer(Partition partition, int leaderEpoch);
 
     /// Completes once the store is known to have the log's uploaded records, and fails if the log cannot be read. It

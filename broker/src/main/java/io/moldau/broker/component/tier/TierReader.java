@@ -18,7 +18,6 @@ import io.moldau.log.piece.PieceIndex.Chunk;
 import io.moldau.log.piece.Pieces;
 import io.moldau.log.store.ObjectStore;
 import io.moldau.log.store.StoreException;
-import io.moldau.metadata.controller.op.CommitTier;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TierPointer;
 import io.moldau.wire.protocol.BufferRecords;
@@ -361,7 +360,7 @@ public final class TierReader implements RemoteLog {
 
     @Override
     public CompletableFuture<?> resetPointer(Partition partition, int leaderEpoch) {
-        return tiers.commitStart(partition, leaderEpoch, CommitTier.RESET);
+        return tiers.resetPointer(partition, leaderEpoch);
     }
 
     @Override

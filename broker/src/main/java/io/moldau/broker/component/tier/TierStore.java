@@ -171,6 +171,16 @@ public final class TierStore {
         }
     }
 
+    CompletableFuture<?> resetPointer(Partition partition, int leaderEpoch) {
+        return commitStart(partition, leaderEpoch, CommitTier.RESET).exceptionallyCompose(this::failLater);
+    }
+
+    private <T> CompletableFuture<T> failLater(Throwable failure) {
+        var paused = new CompletableFuture<T>();
+        node.timer().schedule(node.time().nanoseconds() + RETRY_NANOS, () -> paused.completeExceptionally(failure));
+        return paused;
+    }
+
     CompletableFuture<?> commitStart(Partition partition, int leaderEpoch, long offset) {
         return commit(CommitTierRequest.newBuilder()
                 .setLeaderEpoch(leaderEpoch)

@@ -184,11 +184,6 @@ final class TierTask implements Task {
         }
         // Before the store is needed: while it is down, DeleteRecords is what frees disk space.
         local.forEach(this::releaseDeleted);
-        // Retries the reset of a former tier.
-        local.stream()
-                .filter(it ->
-                        it.tier().isElectionDeferred() && !it.settings().tier().enabled())
-                .forEach(it -> it.tier().resumeElection(TierPointer.NONE, it.leaderEpoch()));
         try {
             if (!upkeep.checkMarker()) {
                 return;

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -124,6 +125,29 @@ class TierEndTest {
 
         assertThat(broker.partition().log().view().localLogStartOffset()).isEqualTo(6);
         assertThat(broker.storage.list(Path.of("/data"))).anyMatch(name -> name.startsWith("t-0.discarded"));
+    }
+
+    @Test
+    void anElectionInsideAFormerTierWaitsUntilItsResetSucceeds() {
+        var forever = new RetentionPolicy(-1, -1, false, 0);
+        var former = Map.of(0, new TierPointer(2, 9, 9, -1, 0, "manifest"));
+        cluster.tier = new TierSettings(false, true, true, forever, forever, former);
+        var resets = new ArrayList<CompletableFuture<Void>>();
+        broker.readTierFrom((RemoteLog) Proxy.newProxyInstance(
+                RemoteLog.class.getClassLoader(), new Class<?>[] {RemoteLog.class}, (_, method, _) -> {
+                    assertThat(method.getName()).isEqualTo("resetPointer");
+                    resets.add(new CompletableFuture<>());
+                    return resets.getLast();
+                }));
+        elect();
+        resets.getLast().completeExceptionally(new IOException("no controller"));
+        cluster.settle();
+        assertThat(broker.partition().isLeader()).isFalse();
+
+        resets.getLast().complete(null);
+        cluster.settle();
+
+        assertThat(broker.partition().isLeader()).isTrue();
     }
 
     private void electWithTierWhoseBatchesEndAt(long batchesEnd) {
