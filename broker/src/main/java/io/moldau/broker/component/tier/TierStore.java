@@ -172,7 +172,8 @@ public final class TierStore {
     }
 
     CompletableFuture<?> resetPointer(Partition partition, int leaderEpoch) {
-        return commitStart(partition, leaderEpoch, CommitTier.RESET).exceptionallyCompose(this::failLater);
+        var reset = new TierPointer(0, CommitTier.RESET, 0, -1, 0, "");
+        return sendStart(partition, leaderEpoch, reset).exceptionallyCompose(this::failLater);
     }
 
     private <T> CompletableFuture<T> failLater(Throwable failure) {
@@ -182,11 +183,14 @@ public final class TierStore {
     }
 
     CompletableFuture<?> commitStart(Partition partition, int leaderEpoch, long offset) {
+        return sendStart(partition, leaderEpoch, TierPointer.NONE.startingAt(offset));
+    }
+
+    private CompletableFuture<?> sendStart(Partition partition, int leaderEpoch, TierPointer start) {
         return commit(CommitTierRequest.newBuilder()
                 .setLeaderEpoch(leaderEpoch)
-                .setStart(new TierPointer(0, offset, 0, -1, 0, "")
-                        .toRecord(
-                                partition.topicId(), partition.topicPartition().partition())));
+                .setStart(start.toRecord(
+                        partition.topicId(), partition.topicPartition().partition())));
     }
 
     CompletableFuture<?> commit(CommitTierRequest.Builder request) {
