@@ -15,7 +15,8 @@ import java.util.function.Predicate;
 
 /// Passes connections on to another port of the loopback interface, over a [Link] that decides when bytes get through.
 ///
-/// One virtual thread accepts, two serve each connection. A connection whose target does not listen is reset, as if the
+/// One virtual thread accepts, a platform thread connects, and two virtual ones serve each connection. A connection
+/// whose target does not listen is reset, as if the
 /// target itself had refused it.
 final class TcpProxy implements AutoCloseable {
 
@@ -55,7 +56,9 @@ final class TcpProxy implements AutoCloseable {
         while (!server.isClosed()) {
             try {
                 var near = server.accept();
-                Thread.ofVirtual().start(() -> connect(near));
+                // Finding the link reads /proc for milliseconds. On a virtual thread that starves all open connections,
+                // and the nodes respond to their timeouts by connecting again.
+                Thread.ofPlatform().daemon().start(() -> connect(near));
             } catch (IOException e) {
                 // The proxy was closed, or the machine is out of descriptors; the next round tells.
                 continue;
