@@ -4,6 +4,7 @@ import com.google.protobuf.MessageLite;
 import io.moldau.broker.controller.Controllers.Chosen;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.Failures;
 import io.moldau.common.time.Time;
 import io.moldau.common.time.Timer;
 import io.moldau.metadata.channel.NodeToController;
@@ -13,7 +14,6 @@ import io.moldau.wire.protocol.Message;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -90,8 +90,7 @@ final class ActiveController implements NodeToController {
         }
 
         private void failed(Chosen chosen, Throwable failure) {
-            Throwable cause =
-                    failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+            Throwable cause = Failures.cause(failure);
             if (!(cause instanceof ApiException api)
                     || !(isWorthAnotherTry(api.error()) || othersMayBeOurs(chosen, api))) {
                 answer.completeExceptionally(cause);

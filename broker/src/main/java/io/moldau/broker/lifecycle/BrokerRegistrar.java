@@ -1,8 +1,8 @@
 package io.moldau.broker.lifecycle;
 
 import io.moldau.broker.lifecycle.BrokerLifecycle.Effect;
-import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.Failures;
 import io.moldau.common.Uuid;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.channel.NodeToController;
@@ -19,7 +19,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -286,7 +285,7 @@ public final class BrokerRegistrar implements MetadataPublisher {
     }
 
     private static Errors error(@Nullable RegisterBrokerResponse response, @Nullable Throwable failure) {
-        return response != null ? Errors.forCode((short) response.getErrorCode()) : error(failure);
+        return response != null ? Errors.forCode((short) response.getErrorCode()) : Failures.error(failure);
     }
 
     private List<Effect> onRegistration(@Nullable RegisterBrokerResponse response, @Nullable Throwable failure) {
@@ -341,7 +340,7 @@ public final class BrokerRegistrar implements MetadataPublisher {
             }
             return lifecycle.onHeartbeat(response.getIsFenced(), response.getShouldShutDown(), now);
         }
-        Errors error = response != null ? Errors.forCode((short) response.getErrorCode()) : error(failure);
+        Errors error = response != null ? Errors.forCode((short) response.getErrorCode()) : Failures.error(failure);
         LOG.debug("heartbeat failed node={} error={}", brokerId, error);
         return lifecycle.onHeartbeatFailed(error, now);
     }
@@ -361,15 +360,7 @@ public final class BrokerRegistrar implements MetadataPublisher {
         }
     }
 
-    private static Errors error(@Nullable Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        return cause instanceof ApiException api ? api.error() : Errors.UNKNOWN_SERVER_ERROR;
-    }
-
     private static String message(@Nullable Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        return String.valueOf(cause == null ? null : cause.getMessage());
+        return String.valueOf(failure == null ? null : Failures.cause(failure).getMessage());
     }
 }

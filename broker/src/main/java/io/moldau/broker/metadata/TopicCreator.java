@@ -3,6 +3,7 @@ package io.moldau.broker.metadata;
 import io.moldau.common.ApiError;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.Failures;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.channel.NodeToController;
 import io.moldau.metadata.controller.ControllerContext;
@@ -21,7 +22,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -131,7 +131,7 @@ public final class TopicCreator {
         }
         ApiError missing = failure == null
                 ? ApiError.of(Errors.UNKNOWN_SERVER_ERROR)
-                : unwrap(failure) instanceof ApiException api
+                : Failures.cause(failure) instanceof ApiException api
                         ? api.toApiError()
                         : ApiError.of(Errors.UNKNOWN_SERVER_ERROR);
         topics.forEach((name, future) -> {
@@ -185,10 +185,6 @@ public final class TopicCreator {
         return !internal.exactly() && key.equals("min.insync.replicas")
                 ? Integer.toString(Math.min(Integer.parseInt(value), factor))
                 : value;
-    }
-
-    private static Throwable unwrap(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
     private static int alive(Collection<BrokerRegistration> brokers) {

@@ -6,6 +6,7 @@ import io.moldau.broker.peer.PeerResponse;
 import io.moldau.broker.peer.PeerVersions;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.Failures;
 import io.moldau.common.MoldauVersion;
 import io.moldau.wire.message.ApiVersionsResponseData;
 import io.moldau.wire.message.RequestHeaderData;
@@ -33,7 +34,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -397,8 +397,7 @@ final class NettyPeerClient implements PeerClient {
             return; // it ended, and whoever waited was told
         }
         if (failure != null || sessionMs == null) {
-            Throwable cause =
-                    failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+            Throwable cause = failure == null ? null : Failures.cause(failure);
             String refusal = "authentication as " + as.mechanism().user() + " by "
                     + as.mechanism().name() + " failed: " + (cause == null ? "" : cause.getMessage());
             if (!refusal.equals(lastRefusal)) {

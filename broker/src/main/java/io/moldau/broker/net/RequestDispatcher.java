@@ -13,6 +13,7 @@ import io.moldau.broker.request.Rights;
 import io.moldau.broker.sasl.LoginState;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.Failures;
 import io.moldau.wire.netty.ByteBufReadable;
 import io.moldau.wire.protocol.ApiKey;
 import io.moldau.wire.protocol.MalformedMessageException;
@@ -21,7 +22,6 @@ import io.moldau.wire.protocol.WireFormat;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -313,8 +313,7 @@ final class RequestDispatcher {
     }
 
     private static ApiException asApiException(short key, Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable cause = Failures.cause(failure);
         if (cause instanceof ApiException api) {
             return api;
         }

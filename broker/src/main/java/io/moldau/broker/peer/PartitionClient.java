@@ -3,6 +3,7 @@ package io.moldau.broker.peer;
 import io.moldau.common.ApiError;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.Failures;
 import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
 import io.moldau.metadata.image.MetadataImage;
@@ -29,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
@@ -257,8 +257,7 @@ public final class PartitionClient {
     }
 
     private static ApiError error(Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable cause = Failures.cause(failure);
         return cause instanceof ApiException refused
                 ? new ApiError(refused.error(), refused.getMessage())
                 : new ApiError(Errors.UNKNOWN_SERVER_ERROR, cause.toString());

@@ -2,8 +2,8 @@ package io.moldau.broker.replica;
 
 import io.moldau.broker.replica.LeaderState.IsrProposal;
 import io.moldau.broker.replica.LeaderState.Member;
-import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.Failures;
 import io.moldau.common.FaultHandler;
 import io.moldau.common.Uuid;
 import io.moldau.common.time.Time;
@@ -23,7 +23,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -155,7 +154,7 @@ public final class AlterPartitionSender implements IsrProposals {
     private void onAnswer(
             Map<Key, Pending> sent, @Nullable AlterPartitionResponse response, @Nullable Throwable failure) {
         inFlight = false;
-        Errors error = response == null ? errorOf(failure) : Errors.forCode((short) response.getErrorCode());
+        Errors error = response == null ? Failures.error(failure) : Errors.forCode((short) response.getErrorCode());
         if (response == null || error != Errors.NONE) {
             LOG.debug("AlterPartition request failed partitions={} error={}", sent.size(), error);
             sent.forEach(waiting::putIfAbsent);
@@ -242,11 +241,5 @@ public final class AlterPartitionSender implements IsrProposals {
                 }
             });
         }
-    }
-
-    private static Errors errorOf(@Nullable Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        return cause instanceof ApiException api ? api.error() : Errors.UNKNOWN_SERVER_ERROR;
     }
 }

@@ -3,6 +3,7 @@ package io.moldau.metadata.channel;
 import io.moldau.common.ApiException;
 import io.moldau.common.Endpoint;
 import io.moldau.common.Errors;
+import io.moldau.common.Failures;
 import io.moldau.common.MoldauVersion;
 import io.moldau.common.Uuid;
 import io.moldau.common.time.Time;
@@ -311,8 +312,7 @@ final class QuorumRequests {
     private static CompletableFuture<Message> answered(
             CompletableFuture<Void> change, Message done, Function<ApiException, Message> refused) {
         return change.handle((ok, failure) -> {
-            Throwable cause =
-                    failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+            Throwable cause = failure == null ? null : Failures.cause(failure);
             if (cause == null) {
                 return done;
             }

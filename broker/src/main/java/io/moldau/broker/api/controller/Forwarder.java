@@ -5,11 +5,11 @@ import io.moldau.broker.request.LateAnswer;
 import io.moldau.broker.request.RequestContext;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.Failures;
 import io.moldau.metadata.channel.NodeToController;
 import io.moldau.metadata.controller.ControllerContext;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.wire.protocol.Message;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -80,8 +80,7 @@ public final class Forwarder {
     }
 
     private static ApiException asApiException(RequestContext context, Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable cause = Failures.cause(failure);
         if (cause instanceof ApiException api) {
             return api;
         }

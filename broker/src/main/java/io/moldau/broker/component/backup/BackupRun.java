@@ -10,6 +10,7 @@ import io.moldau.broker.component.backup.CutAttempt.Target;
 import io.moldau.broker.component.backup.PartitionFaults.Stage;
 import io.moldau.broker.config.ClusterKeys;
 import io.moldau.common.ApiException;
+import io.moldau.common.Failures;
 import io.moldau.common.MoldauVersion;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.common.hazard.Hazards;
@@ -145,7 +146,7 @@ public final class BackupRun {
             return result == null;
         }
         problem = Steps.describe(failure);
-        Throwable cause = Steps.cause(failure);
+        Throwable cause = Failures.cause(failure);
         if (!(cause instanceof StoreException || cause instanceof ApiException)) {
             LOG.error("Backup failed with an internal error", cause);
             return false;
@@ -342,10 +343,10 @@ public final class BackupRun {
 
     /// Rethrows what is not the partition's fault.
     private static String faultOfPartition(Throwable failure, PartitionCopy copy) {
-        if (Steps.cause(failure) instanceof ApiException && !copy.needsPause()) {
+        if (Failures.cause(failure) instanceof ApiException && !copy.needsPause()) {
             return Steps.describe(failure);
         }
-        throw new CompletionException(Steps.cause(failure));
+        throw new CompletionException(Failures.cause(failure));
     }
 
     /// The attempt continues if it can end with stale partitions, so that it waits for all of them at once.

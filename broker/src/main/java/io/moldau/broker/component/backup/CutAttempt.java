@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.moldau.broker.component.backup.PartitionFaults.Stage;
 import io.moldau.broker.config.QueueConfigKeys;
 import io.moldau.broker.coordinator.transaction.TransactionsTopic;
+import io.moldau.common.Failures;
 import io.moldau.common.MoldauVersion;
 import io.moldau.metadata.image.ConfigResource;
 import io.moldau.metadata.image.MetadataImage;
@@ -226,7 +227,7 @@ final class CutAttempt {
     private CutResponse merge(Map<Integer, CompletableFuture<ByteBuffer>> calls, @Nullable Throwable failure) {
         if (failure != null) {
             calls.forEach(this::blamePartitions);
-            throw new CompletionException(Steps.cause(failure));
+            throw new CompletionException(Failures.cause(failure));
         }
         var merged = CutResponse.newBuilder();
         calls.forEach((leader, call) -> {

@@ -6,6 +6,7 @@ import io.moldau.broker.peer.ExpiredTag;
 import io.moldau.broker.peer.PartitionClient;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.Failures;
 import io.moldau.common.MoldauVersion;
 import io.moldau.log.piece.PieceIndex;
 import io.moldau.log.piece.Pieces;
@@ -207,7 +208,7 @@ final class PartitionCopy {
                     }
                 })
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        Steps.cause(failure) instanceof ApiException e
+                        Failures.cause(failure) instanceof ApiException e
                                 ? failed(String.valueOf(e.getMessage()))
                                 : failure));
     }

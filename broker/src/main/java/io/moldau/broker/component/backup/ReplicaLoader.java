@@ -7,6 +7,7 @@ import io.moldau.broker.replica.FollowerTerm;
 import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.PartitionRegistry;
 import io.moldau.common.ApiException;
+import io.moldau.common.Failures;
 import io.moldau.common.TopicPartition;
 import io.moldau.log.piece.PieceIndex;
 import io.moldau.log.piece.Pieces;
@@ -235,7 +236,7 @@ public final class ReplicaLoader {
     private CompletableFuture<?> loadOrStopAll(Replica replica) {
         return Steps.END.thenCompose(_ -> load(replica)).whenComplete((_, failure) -> {
             if (failure != null) {
-                firstFailure.compareAndSet(null, Steps.cause(failure));
+                firstFailure.compareAndSet(null, Failures.cause(failure));
             }
         });
     }

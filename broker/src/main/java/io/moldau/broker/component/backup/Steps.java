@@ -2,6 +2,7 @@ package io.moldau.broker.component.backup;
 
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.Failures;
 import io.moldau.common.time.Deadline;
 import io.moldau.common.time.Time;
 import io.moldau.common.time.Timer;
@@ -9,7 +10,6 @@ import io.moldau.log.store.StoreException;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -108,12 +108,8 @@ public final class Steps implements Executor, AutoCloseable {
         return over;
     }
 
-    static Throwable cause(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-    }
-
     static String describe(Throwable failure) {
-        Throwable cause = cause(failure);
+        Throwable cause = Failures.cause(failure);
         return cause instanceof StoreException || cause instanceof ApiException
                 ? String.valueOf(cause.getMessage())
                 : cause.toString();

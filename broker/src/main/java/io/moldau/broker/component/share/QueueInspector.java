@@ -9,6 +9,7 @@ import io.moldau.broker.share.QueueFigures;
 import io.moldau.broker.share.SharePartitions;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.Failures;
 import io.moldau.common.MoldauVersion;
 import io.moldau.common.TopicPartition;
 import io.moldau.metadata.controller.op.QueueCalls;
@@ -24,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 
 /// Collects the figures of share groups from the leaders of their partitions. Any thread but an event loop.
 public record QueueInspector(PartitionRegistry partitions, SharePartitions shares, BrokerLinks links) {
@@ -152,8 +152,7 @@ public record QueueInspector(PartitionRegistry partitions, SharePartitions share
     }
 
     private static Result error(Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable cause = Failures.cause(failure);
         return cause instanceof ApiException api
                 ? error(api.error(), String.valueOf(api.getMessage()))
                 : error(Errors.UNKNOWN_SERVER_ERROR, cause.toString());

@@ -15,6 +15,7 @@ import io.moldau.broker.replica.fetch.FetcherState.Phase;
 import io.moldau.common.ApiException;
 import io.moldau.common.Endpoint;
 import io.moldau.common.Errors;
+import io.moldau.common.Failures;
 import io.moldau.common.FaultHandler;
 import io.moldau.common.Uuid;
 import io.moldau.common.time.Time;
@@ -44,7 +45,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -901,8 +901,7 @@ final class ReplicaFetcher {
     }
 
     private void noAnswer(@Nullable Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable cause = failure == null ? null : Failures.cause(failure);
         connectFailures++;
         connectNanos = services.time().nanoseconds() + backOff.afterFailures(connectFailures);
         if (answered && cause instanceof ApiException broken && broken.error() == Errors.NETWORK_EXCEPTION) {

@@ -1,9 +1,9 @@
 package io.moldau.metadata.quorum.ratis;
 
+import io.moldau.common.Failures;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.CompletionException;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
@@ -42,8 +42,7 @@ final class RaftBytes {
     }
 
     static ByteBuffer error(Throwable thrown) {
-        Throwable failure =
-                thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
+        Throwable failure = Failures.cause(thrown);
         byte[] text =
                 (failure.getClass().getSimpleName() + ": " + failure.getMessage()).getBytes(StandardCharsets.UTF_8);
         return ByteBuffer.allocate(1 + text.length).put(ERROR).put(text).flip();
