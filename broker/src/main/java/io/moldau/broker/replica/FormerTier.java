@@ -1,7 +1,5 @@
 package io.moldau.broker.replica;
 
-import io.moldau.common.ApiException;
-import io.moldau.log.storage.StorageException;
 import io.moldau.metadata.image.TierPointer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,14 +21,7 @@ final class FormerTier {
                 || !(settings.pointers().get(partition.topicPartition().partition()) instanceof TierPointer tier)) {
             return false;
         }
-        try {
-            return partition.logEndOffset() < tier.startOffset()
-                    || partition.tier().conflicts(tier);
-        } catch (ApiException | StorageException e) {
-            // The election reads the log again, and handles its failure.
-            LOG.warn("Cannot compare a log with its former tier partition={}", partition.topicPartition(), e);
-            return false;
-        }
+        return partition.logEndOffset() < tier.startOffset() || partition.tier().mayConflict(tier);
     }
 
     /// Then resumes the deferred election, which retries after a failure.

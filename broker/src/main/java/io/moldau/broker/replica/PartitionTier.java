@@ -173,7 +173,7 @@ public record PartitionTier(Partition partition) {
 
     /// Whether this replica must wait for [#resumeElection] before it leads in that epoch.
     boolean defersElection(int leaderEpoch) {
-        return mayReuseOffsets(leaderEpoch) || mayConflict();
+        return mayReuseOffsets(leaderEpoch) || mayConflict(pointer());
     }
 
     /// Whether the log ends below offsets that the partition has used, or is empty and only the store can show that.
@@ -210,10 +210,11 @@ public record PartitionTier(Partition partition) {
         }
     }
 
-    /// As [#conflicts], but true while the log cannot be read. The tier's task retries the election and logs the cause.
-    private boolean mayConflict() {
+    /// As [#conflicts], but true while the log cannot be read. It is read only to find the gap that would explain
+    /// another epoch at the tier's end.
+    boolean mayConflict(TierPointer tier) {
         try {
-            return conflicts();
+            return conflicts(tier);
         } catch (ApiException _) {
             return true;
         } catch (StorageException e) {

@@ -129,16 +129,7 @@ class TierEndTest {
 
     @Test
     void anElectionInsideAFormerTierWaitsUntilItsResetSucceeds() {
-        var forever = new RetentionPolicy(-1, -1, false, 0);
-        var former = Map.of(0, new TierPointer(2, 9, 9, -1, 0, "manifest"));
-        cluster.tier = new TierSettings(false, true, true, forever, forever, former);
-        var resets = new ArrayList<CompletableFuture<Void>>();
-        broker.readTierFrom((RemoteLog) Proxy.newProxyInstance(
-                RemoteLog.class.getClassLoader(), new Class<?>[] {RemoteLog.class}, (_, method, _) -> {
-                    assertThat(method.getName()).isEqualTo("resetPointer");
-                    resets.add(new CompletableFuture<>());
-                    return resets.getLast();
-                }));
+        var resets = useFormerTier(new TierPointer(2, 9, 9, -1, 0, "manifest"));
         elect();
         resets.getLast().completeExceptionally(new IOException("no controller"));
         cluster.settle();
@@ -148,6 +139,30 @@ class TierEndTest {
         cluster.settle();
 
         assertThat(broker.partition().isLeader()).isTrue();
+    }
+
+    @Test
+    void aLogWithAnotherEpochResetsAFormerTierAlthoughItCannotBeRead() throws IOException {
+        broker.storage.failReadsAt(Path.of("/data/t-0/00000000000000000000.log"), 0);
+        var resets = useFormerTier(new TierPointer(2, 0, TIER_END, 0, 100, "manifest"));
+        elect();
+
+        assertThat(resets).hasSize(1);
+        assertThat(broker.partition().isLeader()).isFalse();
+    }
+
+    /// @return the requests to reset it
+    private List<CompletableFuture<Void>> useFormerTier(TierPointer pointer) {
+        var forever = new RetentionPolicy(-1, -1, false, 0);
+        cluster.tier = new TierSettings(false, true, true, forever, forever, Map.of(0, pointer));
+        var resets = new ArrayList<CompletableFuture<Void>>();
+        broker.readTierFrom((RemoteLog) Proxy.newProxyInstance(
+                RemoteLog.class.getClassLoader(), new Class<?>[] {RemoteLog.class}, (_, method, _) -> {
+                    assertThat(method.getName()).isEqualTo("resetPointer");
+                    resets.add(new CompletableFuture<>());
+                    return resets.getLast();
+                }));
+        return resets;
     }
 
     private void electWithTierWhoseBatchesEndAt(long batchesEnd) {

@@ -14,6 +14,7 @@ import io.moldau.metadata.record.FeatureLevelRecord;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.PartitionRecord;
+import io.moldau.metadata.record.RecoveryRecord;
 import io.moldau.metadata.record.TopicRecord;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +63,17 @@ class TierSwitchTest {
         MetadataImage after = TestImages.apply(image, TierSwitch.plan(image, TOPIC, ON));
 
         assertThat(after.tiers().pointers(TOPIC_ID)).containsEntry(0, new TierPointer(7, 0, 0, -1, 0, "m"));
+    }
+
+    @Test
+    void anUnfinishedRecoveryKeepsTheLogStartForTheRebuild() {
+        var recovery = MetadataRecord.newBuilder()
+                .setRecovery(RecoveryRecord.newBuilder().setUnfinished(true))
+                .build();
+        MetadataImage image =
+                TestImages.apply(image(false, new TierPointer(7, 30, 30, -1, 0, "m"), 3), List.of(recovery));
+
+        assertThat(TierSwitch.plan(image, TOPIC, ON)).isEmpty();
     }
 
     @Test
