@@ -791,6 +791,15 @@ groups:
           summary: "{{ $labels.instance }} is a voter of a quorum that a recovery has replaced"
           description: "Stop it, move its metadata directory aside, and add it as a new controller. `/ready` has the details."
           runbook_url: "ops/docs/operations.md#moldaucontrollersuperseded"
+      - alert: MoldauBrokerSuperseded
+        expr: "moldau_hazards{kind=\"broker_superseded\"} > 0"
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} is a broker of a quorum that a recovery has replaced"
+          description: "It rejects produce requests until it joins the recovered quorum. Start the recovered controller, or restart the broker with settings that name it. `/ready` has the details."
+          runbook_url: "ops/docs/operations.md#moldaubrokersuperseded"
       - alert: MoldauUnreadableSetting
         expr: "moldau_hazards{kind=\"unreadable_setting\"} > 0"
         for: 5m

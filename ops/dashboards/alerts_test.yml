@@ -1889,6 +1889,28 @@ tests:
               description: "Stop it, move its metadata directory aside, and add it as a new controller. `/ready` has the details."
               runbook_url: "ops/docs/operations.md#moldaucontrollersuperseded"
   - interval: 30s
+    name: MoldauBrokerSuperseded
+    input_series:
+      - series: "moldau_hazards{kind=\"broker_superseded\",instance=\"a:9644\"}"
+        values: "0x4 1x20"
+      - series: "moldau_hazards{kind=\"broker_superseded\",instance=\"b:9644\"}"
+        values: "0x24"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauBrokerSuperseded
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauBrokerSuperseded
+        exp_alerts:
+          - exp_labels:
+              severity: "critical"
+              kind: "broker_superseded"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 is a broker of a quorum that a recovery has replaced"
+              description: "It rejects produce requests until it joins the recovered quorum. Start the recovered controller, or restart the broker with settings that name it. `/ready` has the details."
+              runbook_url: "ops/docs/operations.md#moldaubrokersuperseded"
+  - interval: 30s
     name: MoldauUnreadableSetting
     input_series:
       - series: "moldau_hazards{kind=\"unreadable_setting\",instance=\"a:9644\"}"

@@ -127,7 +127,7 @@ public final class BrokerAssembly {
                 new TelemetryComponent(node, meters.clients()),
                 new SilenceComponent(node, replicas.partitions().peerActivity(), epoch),
                 new IsolationComponent(
-                        node, storage.registrar(), replicas.partitions().peerActivity()),
+                        node, storage.registrar(), replicas.partitions().peerActivity(), base::supersededNanos),
                 new LoadComponent(node, logs, replicas.partitions(), epoch),
                 new TierComponent(
                         node, stores.tier(), logs, replicas.partitions(), holds, epoch, base.seen()::position),

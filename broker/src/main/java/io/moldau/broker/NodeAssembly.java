@@ -31,6 +31,7 @@ import io.moldau.metadata.image.publisher.MetadataPublisher;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /// What every node has, whatever its roles and its platform: the metadata and how it is followed, the APIs that both
@@ -159,6 +160,12 @@ public final class NodeAssembly {
     MoldauVersion stampOf(Path directory) {
         DirectoryStamps known = stamps;
         return known == null ? MoldauVersion.OLDEST : known.of(directory);
+    }
+
+    /// As [MetadataFetcher#supersededNanos].
+    OptionalLong supersededNanos() {
+        MetadataFetcher begun = fetcher;
+        return begun == null ? OptionalLong.empty() : begun.supersededNanos();
     }
 
     MetadataFetcher.Progress progress() {

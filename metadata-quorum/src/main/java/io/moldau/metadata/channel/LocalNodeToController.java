@@ -57,7 +57,10 @@ public final class LocalNodeToController implements NodeToController {
     @Override
     public <Q extends MessageLite, R extends MessageLite> CompletableFuture<R> call(NodeCall<Q, R> call, Q request) {
         if (quorum.isSuperseded()) {
-            return superseded();
+            // A node of the recovered quorum can still have this address in its settings.
+            boolean sameQuorum = request instanceof FetchMetadataRequest fetch
+                    && quorum.isSuperseded(MetadataRecords.uuid(fetch.getIncarnation()));
+            return superseded(sameQuorum ? Errors.STALE_CONTROLLER_EPOCH : Errors.NOT_CONTROLLER);
         }
         if (request instanceof FetchMetadataRequest fetch) {
             if (fetch.getSupersededIncarnationsCount() > 0) {
@@ -94,15 +97,15 @@ public final class LocalNodeToController implements NodeToController {
     @Override
     public CompletableFuture<Message> forward(ControllerContext context, Message request) {
         if (quorum.isSuperseded()) {
-            return superseded();
+            return superseded(Errors.NOT_CONTROLLER);
         }
         CompletableFuture<Message> aboutTheQuorum = quorumRequests.handle(context, request);
         return aboutTheQuorum != null ? aboutTheQuorum : controller.forward(context, request);
     }
 
-    private static <T> CompletableFuture<T> superseded() {
+    private static <T> CompletableFuture<T> superseded(Errors error) {
         return CompletableFuture.failedFuture(new ApiException(
-                Errors.NOT_CONTROLLER,
+                error,
                 "This controller belongs to a quorum that 'moldau quorum recover' has replaced. Name the recovered"
                         + " controller in controller.quorum.bootstrap.servers."));
     }

@@ -1,6 +1,7 @@
 package io.moldau.metadata.channel;
 
 import io.moldau.common.Errors;
+import io.moldau.common.Failures;
 import io.moldau.common.InvariantViolation;
 import io.moldau.common.MoldauVersion;
 import io.moldau.common.Uuid;
@@ -21,6 +22,7 @@ import io.moldau.metadata.record.MetadataRecords;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -61,6 +63,7 @@ public final class MetadataFetcher implements AutoCloseable {
     private volatile boolean knownAsNonVoter;
     private volatile long knownIndex = -1;
     private volatile long heardNanos;
+    private volatile OptionalLong supersededNanos = OptionalLong.empty();
     // Event loop
     private int lastTerm;
     private MetadataPosition lastLoaded = MetadataPosition.NONE;
@@ -155,6 +158,11 @@ public final class MetadataFetcher implements AutoCloseable {
         return knownAsNonVoter;
     }
 
+    /// When a fenced voter last responded that a recovery has replaced this node's quorum.
+    public OptionalLong supersededNanos() {
+        return supersededNanos;
+    }
+
     /// How this node follows.
     ///
     /// @param entriesBehind entries a controller had applied when it answered last, and this node has not
@@ -191,6 +199,9 @@ public final class MetadataFetcher implements AutoCloseable {
         channel.fetchMetadata(request)
                 .whenComplete((response, failure) -> enqueue(() -> {
                     if (failure != null) {
+                        if (Failures.error(failure) == Errors.STALE_CONTROLLER_EPOCH) {
+                            supersededNanos = OptionalLong.of(time.nanoseconds());
+                        }
                         retry(channel, String.valueOf(failure.getMessage()));
                     } else {
                         fetched(channel, position, response);

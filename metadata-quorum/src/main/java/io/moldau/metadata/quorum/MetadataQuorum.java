@@ -51,6 +51,11 @@ public interface MetadataQuorum extends AutoCloseable {
         return false;
     }
 
+    /// Whether it [is superseded][#isSuperseded()], and its log is of that incarnation.
+    default boolean isSuperseded(Uuid incarnation) {
+        return false;
+    }
+
     /// A node reports the incarnations that a recovery has replaced. Never blocks.
     default void superseded(List<Uuid> incarnations) {}
 

@@ -3,6 +3,7 @@ package io.moldau.broker.component.silence;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.IntPredicate;
 
@@ -37,6 +38,16 @@ final class Isolation {
     /// Whether [#check] needs the followers, which take a scan of all partitions to find.
     boolean watchesFollowers(long unconfirmedNanos) {
         return unconfirmedNanos >= sessionNanos / 2;
+    }
+
+    /// Whether the quorum that last confirmed this broker has been replaced by a recovery. One fenced voter beside a
+    /// majority that works is no reason: that majority confirms the broker again.
+    ///
+    /// @param supersededNanos when a fenced voter last reported that
+    boolean isSuperseded(long confirmedNanos, OptionalLong supersededNanos, long nowNanos) {
+        return supersededNanos.isPresent()
+                && supersededNanos.getAsLong() - confirmedNanos > 0
+                && nowNanos - confirmedNanos >= sessionNanos / 2;
     }
 
     /// @param unconfirmedNanos the time since a controller last responded that this broker is unfenced

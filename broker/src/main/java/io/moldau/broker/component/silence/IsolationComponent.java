@@ -14,13 +14,16 @@ import io.moldau.common.hazard.Hazard;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /// A leader that was replaced without its knowledge responds to fetches without records and accepts `acks=1`, so its
 /// clients see no error. When [Isolation] suspects that, this raises a hazard and redirects the clients.
+/// A broker whose quorum was replaced can lose `acks=all` records too, so it rejects all produce requests.
 public final class IsolationComponent implements Component {
 
     private static final long INTERVAL_MS = 1_000;
@@ -28,15 +31,22 @@ public final class IsolationComponent implements Component {
     private final NodeContext node;
     private final BrokerRegistrar registrar;
     private final PeerActivity activity;
+    private final Supplier<OptionalLong> supersededNanos;
     private final Isolation isolation;
     private final ClientRedirects redirects = new ClientRedirects();
     /// Followers whose port refused the last probe.
     private final Set<Integer> stopped = ConcurrentHashMap.newKeySet();
 
-    public IsolationComponent(NodeContext node, BrokerRegistrar registrar, PeerActivity activity) {
+    /// @param supersededNanos when a fenced voter last responded that a recovery has replaced this broker's quorum
+    public IsolationComponent(
+            NodeContext node,
+            BrokerRegistrar registrar,
+            PeerActivity activity,
+            Supplier<OptionalLong> supersededNanos) {
         this.node = node;
         this.registrar = registrar;
         this.activity = activity;
+        this.supersededNanos = supersededNanos;
         this.isolation = new Isolation(
                 TimeUnit.MILLISECONDS.toNanos(node.config().get(ClusterKeys.BROKER_SESSION_TIMEOUT_MS)),
                 TimeUnit.MILLISECONDS.toNanos(node.config().get(ReplicationKeys.REPLICA_FETCH_WAIT_MAX_MS)));
@@ -53,7 +63,31 @@ public final class IsolationComponent implements Component {
     }
 
     private synchronized void check() {
-        long nowNanos = node.time().nanoseconds();
+        if (isSuperseded()) {
+            // Asked again for each request, so that writes resume as soon as the recovered quorum confirms this broker.
+            redirects.rejectProduces(_ -> isSuperseded());
+            node.hazards().clear(Hazard.BROKER_ISOLATED, "");
+            node.hazards()
+                    .raise(
+                            Hazard.BROKER_SUPERSEDED,
+                            "",
+                            "'moldau quorum recover' has replaced this broker's quorum, and the broker has not joined"
+                                    + " the recovered one. It rejects produce requests, because other brokers may lead"
+                                    + " its partitions there. Start the recovered controller. If this broker's settings"
+                                    + " do not name it, add it to controller.quorum.bootstrap.servers, remove"
+                                    + " controller.quorum.voters, and restart the broker.");
+        } else {
+            node.hazards().clear(Hazard.BROKER_SUPERSEDED, "");
+            checkFollowers(node.time().nanoseconds());
+        }
+    }
+
+    private boolean isSuperseded() {
+        return isolation.isSuperseded(
+                registrar.confirmedNanos(), supersededNanos.get(), node.time().nanoseconds());
+    }
+
+    private void checkFollowers(long nowNanos) {
         long unconfirmedNanos = nowNanos - registrar.confirmedNanos();
         Set<Integer> followers = isolation.watchesFollowers(unconfirmedNanos) ? inSyncFollowers() : Set.of();
         activity.watchFetches(followers);

@@ -3,6 +3,7 @@ package io.moldau.broker.component.silence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
@@ -33,6 +34,17 @@ class IsolationTest {
     @Test
     void anOutageOfTheControllersAloneDisturbsNoClient() {
         assertThat(redirects(0, 1_000, _ -> true)).isEmpty();
+    }
+
+    @Test
+    void aFencedVoterCountsUnlessAControllerConfirmsTheBrokerWithinHalfASession() {
+        var reported = OptionalLong.of(nanos(21));
+
+        assertThat(isolation.isSuperseded(nanos(20), reported, nanos(24))).isFalse();
+        assertThat(isolation.isSuperseded(nanos(20), reported, nanos(25))).isTrue();
+        assertThat(isolation.isSuperseded(nanos(22), reported, nanos(1_000))).isFalse();
+        assertThat(isolation.isSuperseded(nanos(20), OptionalLong.empty(), nanos(1_000)))
+                .isFalse();
     }
 
     @Test

@@ -373,6 +373,11 @@ public final class Admission implements AutoCloseable {
         return succession.isSuperseded();
     }
 
+    /// Whether this voter is fenced, and its log is of that incarnation.
+    public boolean isSuperseded(Uuid incarnation) {
+        return isSuperseded() && !incarnation.equals(Uuid.ZERO) && incarnation.equals(standing.incarnation());
+    }
+
     public boolean isRecovering() {
         return standing.phase() == Phase.RECOVERING;
     }

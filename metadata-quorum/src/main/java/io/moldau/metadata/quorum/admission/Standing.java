@@ -61,6 +61,11 @@ final class Standing {
         incarnation = logIncarnation;
     }
 
+    /// Any thread.
+    Uuid incarnation() {
+        return incarnation;
+    }
+
     void surveyed(Survey latest) {
         survey = latest;
     }

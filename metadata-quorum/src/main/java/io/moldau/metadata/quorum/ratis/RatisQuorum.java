@@ -321,6 +321,11 @@ public final class RatisQuorum implements MetadataQuorum {
     }
 
     @Override
+    public boolean isSuperseded(Uuid incarnation) {
+        return admission.isSuperseded(incarnation);
+    }
+
+    @Override
     public void superseded(List<Uuid> incarnations) {
         // Every fetch of a recovered cluster's brokers comes here.
         if (!applied.image().history().recovery().predecessors().containsAll(incarnations)) {

@@ -113,6 +113,47 @@ class QuorumRecoveryTest {
         }
     }
 
+    /// The recovered quorum may have elected other leaders, and would set these records aside.
+    @Test
+    @RunsIn({Part.CI, Part.SAFETY})
+    void aBrokerOfAFencedVoterRejectsWritesUntilItJoinsTheRecoveredQuorum() throws Exception {
+        Path lost = folder.resolve("lost");
+        Path fresh = Files.createDirectory(folder.resolve("fresh"));
+        var orders = new TopicPartition("orders", 0);
+        Duration session = Duration.ofSeconds(2);
+        TestNode first = controller(1, lost);
+        try (first;
+                TestNode broker = broker(
+                        folder.resolve("broker"), "broker.session.timeout.ms", Long.toString(session.toMillis()));
+                var producer = TextClients.producer(broker.bootstrapServers(), Map.of())) {
+            succeed("topics create orders -b " + broker.bootstrapServers());
+            producer.send(new ProducerRecord<>("orders", 0, "k", "before")).get();
+            first.close();
+            succeed("quorum recover --data " + fresh + " --node-id 2 --without-copies --confirm --from " + lost);
+            // As if the recovered controller had fenced it, and then become unreachable.
+            Files.createFile(lost.resolve("__cluster_metadata/superseded.mark"));
+
+            try (TestNode _ = controller(1, lost)) {
+                Await.whileTrue(() -> !raises(broker, Hazard.BROKER_SUPERSEDED));
+                var delayed = producer.send(new ProducerRecord<>("orders", 0, "k", "delayed"));
+                Await.pass(session);
+                assertThat(TextClients.read(broker.bootstrapServers(), orders, 0))
+                        .containsExactly("k=before");
+
+                try (TestNode _ = controller(2, fresh)) {
+                    delayed.get();
+                    Await.whileTrue(() -> raises(broker, Hazard.BROKER_SUPERSEDED));
+                }
+                // Only the fenced voter responds now, and it is not of this broker's quorum any more.
+                Await.pass(session.multipliedBy(2));
+                assertThat(raises(broker, Hazard.BROKER_SUPERSEDED)).isFalse();
+                producer.send(new ProducerRecord<>("orders", 0, "k", "after")).get();
+                assertThat(TextClients.read(broker.bootstrapServers(), orders, 0))
+                        .containsExactly("k=before", "k=delayed", "k=after");
+            }
+        }
+    }
+
     /// The settings of every node name both controllers, as if the rehearsal had the original's.
     @ParameterizedTest
     @ValueSource(booleans = {true, false})

@@ -71,7 +71,9 @@ public enum Hazard {
     /// The memory for groups or committed offsets is full, so new ones are refused.
     GROUP_STATE_REFUSED(false),
     /// A broker has lost the controllers and an in-sync follower, so others may lead its partitions.
-    BROKER_ISOLATED(false);
+    BROKER_ISOLATED(false),
+    /// A broker still has the metadata of a quorum that a recovery has replaced, so it rejects produce requests.
+    BROKER_SUPERSEDED(true);
 
     /// A node describes each raised hazard as a read-only broker setting, `moldau.hazard.KIND.N`, so that a client
     /// finds the hazards of all brokers without knowing their admin listeners.
