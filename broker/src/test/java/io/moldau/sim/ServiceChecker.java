@@ -121,7 +121,7 @@ final class ServiceChecker {
     }
 
     /// A fault that `brokers.md` states: a leader without links whose followers have left the ISR stays in a flushed
-    /// topic, and while nothing shows that they reach each other and that it cannot reach them.
+    /// topic, while no eligible replica should lead, and while it can still connect to them.
     private boolean isKnownOutage(PartitionRegistration partition) {
         ClusterImage brokers = cluster.checks().metadata().image().cluster();
         int leader = partition.leader();
@@ -131,24 +131,7 @@ final class ServiceChecker {
                 && (cluster.scenario().forcing() == Scenario.Forcing.COMMITS
                         || partition.elr().stream()
                                 .filter(next -> !brokers.mode(next).unreachable())
-                                .noneMatch(next ->
-                                        marked || (isFollowedElsewhere(next, partition) && isMissedBy(leader, next))));
-    }
-
-    /// A hazard means that the broker has reported that link.
-    private boolean isMissedBy(int broker, int other) {
-        return cluster.node(broker).process() instanceof SimulatedNode.Process process
-                && process.hazards().all().stream().anyMatch(it -> it.subject().equals("link to broker " + other));
-    }
-
-    private boolean isFollowedElsewhere(int next, PartitionRegistration partition) {
-        return cluster.checks().metadata().image().topics().topics().stream()
-                .flatMap(topic -> topic.partitions().values().stream())
-                .filter(other -> other.leader() == next)
-                .flatMap(other -> other.isr().stream())
-                .anyMatch(id -> id != next
-                        && id != partition.leader()
-                        && partition.replicas().contains(id));
+                                .noneMatch(next -> marked || !cluster.network().connects(cluster.node(leader), next)));
     }
 
     /// An unfit controller must be replaced, so the link to it is no excuse.

@@ -50,6 +50,11 @@ record AuditedController(AuditTrail trail, ControllerMetrics others) implements 
     }
 
     @Override
+    public void strandedLeadersReplaced(int partitions) {
+        others.strandedLeadersReplaced(partitions);
+    }
+
+    @Override
     public void balancer(BalanceGauges gauges) {
         others.balancer(gauges);
     }

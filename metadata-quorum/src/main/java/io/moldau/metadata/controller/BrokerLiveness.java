@@ -62,6 +62,7 @@ final class BrokerLiveness {
     private final BrokerProcesses processes = new BrokerProcesses();
     private final SilenceReports silences = new SilenceReports();
     private final UnreachableBrokers unreachable = new UnreachableBrokers();
+    private final LinkReports workingLinks = new LinkReports();
     private final HeartbeatWaits waits = new HeartbeatWaits();
     private final UnheardBrokers unheard = new UnheardBrokers();
     private final ControllerReachability reachability;
@@ -388,6 +389,7 @@ final class BrokerLiveness {
                 long now = time.nanoseconds();
                 int reportedIn = queue.epoch();
                 unreachable.add(request, now);
+                workingLinks.add(request.getBrokerId(), request.getResponsiveLeadersList(), now);
                 for (SilenceReports.Hung hung : silences.add(
                         image,
                         request,
@@ -432,8 +434,12 @@ final class BrokerLiveness {
                         !record.getBrokerMode().getUnreachable())));
     }
 
-    BrokenLinks brokenLinks() {
+    LinkReports brokenLinks() {
         return unreachable.links();
+    }
+
+    LinkReports workingLinks() {
+        return workingLinks;
     }
 
     /// As [UnreachableBrokers#mayTakeOver].

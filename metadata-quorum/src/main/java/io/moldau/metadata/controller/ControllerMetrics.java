@@ -28,6 +28,9 @@ public interface ControllerMetrics {
     /// Leaderships were moved away from log directories whose disk is full.
     default void leadersLeftFullDirectories(int partitions) {}
 
+    /// Running leaders were replaced, because too few replicas reached them.
+    default void strandedLeadersReplaced(int partitions) {}
+
     /// The state of the balancer, at each tick from level 2 on.
     default void balancer(BalanceGauges gauges) {}
 

@@ -119,16 +119,19 @@ final class ControllerTasks {
     }
 
     private static ControllerTask<Integer> replaceStrandedLeaders(ControllerParts p) {
-        BrokenLinks links = p.liveness().brokenLinks();
+        LinkReports broken = p.liveness().brokenLinks();
+        LinkReports working = p.liveness().workingLinks();
         return new ControllerTask<>(
                 "replaceStrandedLeaders",
                 0,
                 1_000,
-                _ -> !links.lasting(p.time().nanoseconds()).isEmpty(),
-                image ->
-                        new StrandedLeaders(image, p.settings(), links, p.time().nanoseconds()).plan(),
+                _ -> !broken.lasting(p.time().nanoseconds()).isEmpty(),
+                image -> new StrandedLeaders(
+                                image, p.settings(), broken, working, p.time().nanoseconds())
+                        .plan(),
                 replaced -> {
                     if (replaced > 0) {
+                        p.metrics().strandedLeadersReplaced(replaced);
                         LOG.warn(
                                 "replaced leaders that too few replicas reach for min.insync.replicas: partitions={}",
                                 replaced);

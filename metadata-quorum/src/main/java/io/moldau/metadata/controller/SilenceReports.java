@@ -80,7 +80,7 @@ public final class SilenceReports {
         reports.values().removeIf(report -> nowNanos - report.nanos() > FRESH_NANOS);
         fencings.values().removeIf(earlier -> nowNanos - earlier.lastNanos() > REMEMBERED_NANOS);
         reports.put(request.getBrokerId(), new Report(request, nowNanos));
-        isolatedNanos.values().removeIf(nanos -> nowNanos - nanos > BrokenLinks.LASTING_NANOS);
+        isolatedNanos.values().removeIf(nanos -> nowNanos - nanos > LinkReports.LASTING_NANOS);
         if (missesAllPeers(request, image)) {
             isolatedNanos.put(request.getBrokerId(), nowNanos);
         }

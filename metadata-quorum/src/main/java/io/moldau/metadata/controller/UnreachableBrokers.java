@@ -1,6 +1,6 @@
 package io.moldau.metadata.controller;
 
-import io.moldau.metadata.controller.BrokenLinks.Link;
+import io.moldau.metadata.controller.LinkReports.Link;
 import io.moldau.metadata.image.BrokerMode;
 import io.moldau.metadata.image.ClusterImage;
 import io.moldau.metadata.message.ReportSilenceRequest;
@@ -33,7 +33,7 @@ final class UnreachableBrokers {
 
     private static final int NONE = -1;
 
-    private final BrokenLinks reports = new BrokenLinks();
+    private final LinkReports reports = new LinkReports();
     private boolean probing;
     private boolean pausing;
     private long probedNanos;
@@ -53,7 +53,7 @@ final class UnreachableBrokers {
         reports.add(request.getBrokerId(), request.getUnresponsiveLeadersList(), nowNanos);
     }
 
-    BrokenLinks links() {
+    LinkReports links() {
         return reports;
     }
 
@@ -111,7 +111,7 @@ final class UnreachableBrokers {
         boolean first = records.isEmpty()
                 && accepted.keySet().stream().noneMatch(id -> cluster.mode(id).unreachable());
         suspect(first ? commonEnd(links) : NONE, nowNanos);
-        if (cluster.isActive(suspect) && nowNanos - suspectedNanos >= BrokenLinks.LASTING_NANOS) {
+        if (cluster.isActive(suspect) && nowNanos - suspectedNanos >= LinkReports.LASTING_NANOS) {
             records.add(cluster.mode(suspect).withUnreachable(true).toRecord(suspect));
         }
         return records;
@@ -121,7 +121,7 @@ final class UnreachableBrokers {
     /// lacks the latest records, and the leader could not follow it. The exception is a partition without another
     /// candidate, if two followers cannot reach its leader, or one and this controller while the leader can follow.
     boolean mayTakeOver(ClusterImage cluster, PartitionRegistration partition, int replica, long nowNanos) {
-        if (!trusted || nowNanos - probedNanos > BrokenLinks.LASTING_NANOS) {
+        if (!trusted || nowNanos - probedNanos > LinkReports.LASTING_NANOS) {
             // This controller has just become active, or its own network may be at fault.
             return false;
         }

@@ -7,6 +7,7 @@ import static io.moldau.common.MoldauVersion.LEVEL_12;
 import static io.moldau.common.MoldauVersion.LEVEL_13;
 import static io.moldau.common.MoldauVersion.LEVEL_14;
 import static io.moldau.common.MoldauVersion.LEVEL_15;
+import static io.moldau.common.MoldauVersion.LEVEL_16;
 import static io.moldau.common.MoldauVersion.LEVEL_2;
 import static io.moldau.common.MoldauVersion.LEVEL_3;
 import static io.moldau.common.MoldauVersion.LEVEL_4;
@@ -376,7 +377,10 @@ final class FormatTable {
             row(LEVEL_14, "UndeleteTopicRecord", "renamed"),
 
             // Level 15: the brokers that use a quorum
-            row(LEVEL_15, "ControllerStatus", "brokers"));
+            row(LEVEL_15, "ControllerStatus", "brokers"),
+
+            // Level 16: links to eligible leaders
+            row(LEVEL_16, "ReportSilenceRequest", "responsive_leaders"));
 
     private FormatTable() {}
 

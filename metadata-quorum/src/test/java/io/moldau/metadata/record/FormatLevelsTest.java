@@ -65,7 +65,8 @@ class FormatLevelsTest {
             Map.entry(MoldauVersion.LEVEL_12, 17L),
             Map.entry(MoldauVersion.LEVEL_13, 46L),
             Map.entry(MoldauVersion.LEVEL_14, 14L),
-            Map.entry(MoldauVersion.LEVEL_15, 2L));
+            Map.entry(MoldauVersion.LEVEL_15, 2L),
+            Map.entry(MoldauVersion.LEVEL_16, 2L));
 
     @Test
     void everyMessageFieldAndEnumValueHasALevel() throws IOException {

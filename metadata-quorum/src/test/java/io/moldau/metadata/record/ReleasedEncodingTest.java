@@ -33,7 +33,8 @@ class ReleasedEncodingTest {
             Map.entry(12, "aa112d1f"),
             Map.entry(13, "7b137b17"),
             Map.entry(14, "3534ae48"),
-            Map.entry(15, "820216ed"));
+            Map.entry(15, "820216ed"),
+            Map.entry(16, "5d69b643"));
 
     private final Map<String, String> encodings = new HashMap<>();
 

@@ -50,7 +50,10 @@ public enum MoldauVersion {
     LEVEL_14,
 
     /// A controller's status lists the brokers that use its quorum.
-    LEVEL_15;
+    LEVEL_15,
+
+    /// Brokers report which eligible leaders respond to them.
+    LEVEL_16;
 
     /// The name of the feature.
     public static final String FEATURE = "moldau.version";
@@ -59,7 +62,7 @@ public enum MoldauVersion {
     public static final MoldauVersion OLDEST = LEVEL_0;
 
     /// The highest level that this release can read and write.
-    public static final MoldauVersion LATEST = LEVEL_15;
+    public static final MoldauVersion LATEST = LEVEL_16;
 
     /// Empty if this release does not know the level.
     public static Optional<MoldauVersion> of(int level) {

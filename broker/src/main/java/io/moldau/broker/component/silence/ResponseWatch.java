@@ -13,8 +13,8 @@ import java.util.function.IntConsumer;
 /// Finds the active brokers whose responses this one needs and does not get. Their own requests do not count: a
 /// broker that accepts no connections still fetches.
 ///
-/// It watches the leaders that this broker follows, any broker after a failed request of a coordinator, and those in
-/// the mode `unreachable`, which keep that mode only while they are reported.
+/// It watches the leaders that this broker follows or could have to follow, any broker after a failed request of a
+/// coordinator, and those in the mode `unreachable`, which keep that mode only while they are reported.
 ///
 /// Sends nothing itself. Owned by [SilenceComponent].
 final class ResponseWatch {
@@ -29,8 +29,15 @@ final class ResponseWatch {
     }
 
     /// @param peers the other active brokers
+    /// @param eligible as [EligiblePeers#brokers]
     /// @param probe gets each broker that is to be probed now; the probe must be ended by [#probed]
-    void tick(ClusterImage cluster, Set<Integer> peers, long elapsedMs, long plannedMs, IntConsumer probe) {
+    void tick(
+            ClusterImage cluster,
+            Set<Integer> peers,
+            Set<Integer> eligible,
+            long elapsedMs,
+            long plannedMs,
+            IntConsumer probe) {
         for (int id : activity.takeFailedRequests()) {
             // A broker that has responded to probes for long is no longer probed.
             if (failed.add(id) && watched.get(id) instanceof PeerSilence peer && !peer.isProbed()) {
@@ -40,9 +47,8 @@ final class ResponseWatch {
         failed.retainAll(peers);
         watched.keySet().retainAll(peers);
         for (int id : peers) {
-            boolean needed = activity.follows(id)
-                    || failed.contains(id)
-                    || cluster.mode(id).unreachable();
+            boolean isLeader = activity.follows(id) || eligible.contains(id);
+            boolean needed = isLeader || failed.contains(id) || cluster.mode(id).unreachable();
             if (!needed || !(cluster.broker(id) instanceof BrokerRegistration broker)) {
                 watched.remove(id);
                 continue;
@@ -50,7 +56,7 @@ final class ResponseWatch {
             long agoMs = Math.floorDiv(activity.takeResponseAgeNanos(id), 1_000_000);
             PeerSilence peer = watched.get(id);
             // A probe can succeed before a fetch does, which must not end the watch on a leader.
-            if (peer == null || peer.brokerEpoch() != broker.epoch() || (!peer.isProbed() && activity.follows(id))) {
+            if (peer == null || peer.brokerEpoch() != broker.epoch() || (!peer.isProbed() && isLeader)) {
                 peer = new PeerSilence(broker.epoch());
                 watched.put(id, peer);
                 agoMs = 0;
@@ -75,6 +81,14 @@ final class ResponseWatch {
     List<Integer> silentFor(long ms) {
         return watched.entrySet().stream()
                 .filter(it -> it.getValue().silentMs() >= ms)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /// Those of the brokers that are watched, and not yet silent for so long.
+    List<Integer> responsive(Set<Integer> brokers, long timeoutMs) {
+        return watched.entrySet().stream()
+                .filter(it -> brokers.contains(it.getKey()) && it.getValue().silentMs() < timeoutMs)
                 .map(Map.Entry::getKey)
                 .toList();
     }

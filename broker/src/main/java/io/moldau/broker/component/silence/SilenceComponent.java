@@ -22,6 +22,7 @@ import io.moldau.metadata.message.ReportSilenceRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -52,6 +53,7 @@ public final class SilenceComponent implements Component, MetadataPublisher, Aut
 
     private final Map<Integer, PeerSilence> peers = new TreeMap<>();
     private final ResponseWatch responses;
+    private final EligiblePeers eligiblePeers;
     private List<Integer> brokenLinks = List.of();
 
     private @Nullable TimerTask next;
@@ -67,6 +69,7 @@ public final class SilenceComponent implements Component, MetadataPublisher, Aut
         this.activity = activity;
         this.brokerEpoch = brokerEpoch;
         this.responses = new ResponseWatch(activity);
+        this.eligiblePeers = new EligiblePeers(node.nodeId());
         this.timeoutMs = timeoutMs(
                 node.config().get(MoldauKeys.BROKER_SILENCE_TIMEOUT_MS),
                 node.config().get(ClusterKeys.BROKER_SESSION_TIMEOUT_MS));
@@ -96,6 +99,7 @@ public final class SilenceComponent implements Component, MetadataPublisher, Aut
 
     @Override
     public synchronized void onMetadataUpdate(MetadataDelta delta, MetadataImage image, LoaderManifest manifest) {
+        eligiblePeers.apply(delta.topicsDelta());
         if (closed || timeoutMs == 0 || !image.features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_2)) {
             return;
         }
@@ -159,21 +163,25 @@ public final class SilenceComponent implements Component, MetadataPublisher, Aut
         if (silent.stream().allMatch(peer -> peer.getSilentMs() < timeoutMs)) {
             silent.clear();
         }
-        List<Integer> unresponsive = tickResponses(elapsedMs, sends);
+        MetadataImage image = node.image();
+        Set<Integer> eligible =
+                image.features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_16) ? eligiblePeers.brokers() : Set.of();
+        List<Integer> unresponsive = tickResponses(image, eligible, elapsedMs, sends);
         boolean any = !silent.isEmpty() || !unresponsive.isEmpty();
         if (!reporting && (reportedAny || any)) {
             reporting = true;
             reportedAny = any;
-            sends.add(() -> send(silent, unresponsive));
+            List<Integer> responsive = responses.responsive(eligible, timeoutMs);
+            sends.add(() -> send(silent, unresponsive, responsive));
         }
         schedule();
         return sends;
     }
 
     /// @return the brokers that have not responded for the timeout
-    private List<Integer> tickResponses(long elapsedMs, List<Runnable> sends) {
-        MetadataImage image = node.image();
-        responses.tick(image.cluster(), peers.keySet(), elapsedMs, plannedMs, id -> {
+    private List<Integer> tickResponses(
+            MetadataImage image, Set<Integer> eligible, long elapsedMs, List<Runnable> sends) {
+        responses.tick(image.cluster(), peers.keySet(), eligible, elapsedMs, plannedMs, id -> {
             probes++;
             sends.add(() -> probe(id, responded -> responses.probed(id, responded)));
         });
@@ -217,12 +225,14 @@ public final class SilenceComponent implements Component, MetadataPublisher, Aut
                 });
     }
 
-    private void send(List<ReportSilenceRequest.SilentBroker> silent, List<Integer> unresponsive) {
+    private void send(
+            List<ReportSilenceRequest.SilentBroker> silent, List<Integer> unresponsive, List<Integer> responsive) {
         ReportSilenceRequest request = ReportSilenceRequest.newBuilder()
                 .setBrokerId(node.nodeId())
                 .setBrokerEpoch(brokerEpoch.getAsLong())
                 .addAllSilent(silent)
                 .addAllUnresponsiveLeaders(unresponsive)
+                .addAllResponsiveLeaders(responsive)
                 .setTimeoutMs(timeoutMs)
                 .setHeartbeatIntervalMs(node.config().get(ClusterKeys.BROKER_HEARTBEAT_INTERVAL_MS))
                 .build();

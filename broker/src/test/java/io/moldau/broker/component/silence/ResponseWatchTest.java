@@ -12,6 +12,8 @@ class ResponseWatchTest {
     private final ClusterImage cluster = TestImages.withBrokers(2).cluster();
     private final PeerActivity activity = new PeerActivity();
     private final ResponseWatch watch = new ResponseWatch(activity);
+    private Set<Integer> eligible = Set.of();
+    private boolean responds;
 
     @Test
     void aLeaderIsReportedAgainIfOnlyAProbeSucceededInBetween() {
@@ -26,10 +28,32 @@ class ResponseWatchTest {
         assertThat(watch.silentFor(2_000)).containsExactly(1);
     }
 
-    /// Every probe fails.
+    @Test
+    void anEligibleLeaderIsProbedForAsLongAsItIsEligible() {
+        eligible = Set.of(1);
+        responds = true;
+        pass(30_000);
+        assertThat(watch.responsive(eligible, 2_000)).containsExactly(1);
+
+        responds = false;
+        pass(3_000);
+        assertThat(watch.responsive(eligible, 2_000)).isEmpty();
+        assertThat(watch.silentFor(2_000)).containsExactly(1);
+
+        eligible = Set.of();
+        pass(PeerSilence.TICK_MS);
+        assertThat(watch.silentFor(2_000)).isEmpty();
+    }
+
     private void pass(long ms) {
         for (long left = ms; left > 0; left -= PeerSilence.TICK_MS) {
-            watch.tick(cluster, Set.of(1), PeerSilence.TICK_MS, PeerSilence.TICK_MS, id -> watch.probed(id, false));
+            watch.tick(
+                    cluster,
+                    Set.of(1),
+                    eligible,
+                    PeerSilence.TICK_MS,
+                    PeerSilence.TICK_MS,
+                    id -> watch.probed(id, responds));
         }
     }
 }

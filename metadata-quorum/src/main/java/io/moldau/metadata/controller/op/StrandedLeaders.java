@@ -1,9 +1,9 @@
 package io.moldau.metadata.controller.op;
 
-import io.moldau.metadata.controller.BrokenLinks;
-import io.moldau.metadata.controller.BrokenLinks.Link;
 import io.moldau.metadata.controller.ControllerResult;
 import io.moldau.metadata.controller.ControllerSettings;
+import io.moldau.metadata.controller.LinkReports;
+import io.moldau.metadata.controller.LinkReports.Link;
 import io.moldau.metadata.image.ClusterImage;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
@@ -32,15 +32,17 @@ public final class StrandedLeaders {
     private final Set<Link> recent;
     private final Set<Link> lasting;
 
-    /// A follower would report these if they were broken.
+    /// A follower would report these if they were broken: it fetches over them, or has probed them for a while.
     private final Set<Link> inUse = new HashSet<>();
 
-    public StrandedLeaders(MetadataImage image, ControllerSettings settings, BrokenLinks links, long nowNanos) {
+    public StrandedLeaders(
+            MetadataImage image, ControllerSettings settings, LinkReports broken, LinkReports working, long nowNanos) {
         this.image = image;
         this.cluster = image.cluster();
         this.topicRules = new TopicRules(image, settings);
-        this.recent = Set.copyOf(links.recent(nowNanos));
-        this.lasting = Set.copyOf(links.lasting(nowNanos));
+        this.recent = Set.copyOf(broken.recent(nowNanos));
+        this.lasting = Set.copyOf(broken.lasting(nowNanos));
+        inUse.addAll(working.lasting(nowNanos));
         for (TopicImage topic : image.topics().topics()) {
             for (PartitionRegistration partition : topic.partitions().values()) {
                 partition.isr().forEach(id -> inUse.add(new Link(id, partition.leader())));

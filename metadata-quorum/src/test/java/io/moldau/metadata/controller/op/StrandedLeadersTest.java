@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.common.MoldauVersion;
 import io.moldau.common.Uuid;
-import io.moldau.metadata.controller.BrokenLinks;
 import io.moldau.metadata.controller.ControllerSettings;
+import io.moldau.metadata.controller.LinkReports;
 import io.moldau.metadata.controller.TestImages;
 import io.moldau.metadata.image.ConfigResource;
 import io.moldau.metadata.image.MetadataImage;
@@ -28,7 +28,9 @@ class StrandedLeadersTest {
     private static final Id TOPIC = MetadataRecords.id(new Uuid(70, 70));
     private static final Map<Integer, List<Integer>> SPLIT = Map.of(0, List.of(1, 2), 1, List.of(0), 2, List.of(0));
 
-    private final BrokenLinks links = new BrokenLinks();
+    private final LinkReports links = new LinkReports();
+    private final LinkReports working = new LinkReports();
+    private List<Integer> responsiveToOne = List.of();
     private MetadataImage image = TestImages.withEligibleLeaders(TestImages.withBrokers(4));
     private long nowNanos;
 
@@ -98,12 +100,23 @@ class StrandedLeadersTest {
     }
 
     @Test
-    void anUnusedLinkCountsOnlyIfTheLeaderIsUnreachable() {
+    void anUnusedLinkWithoutProbesCountsOnlyIfTheLeaderIsUnreachable() {
         place(1, List.of(2), List.of(2), List.of());
         assertThat(after(10, SPLIT).leader()).isZero();
 
         apply(image.cluster().mode(0).withUnreachable(true).toRecord(0));
 
+        assertThat(after(0, SPLIT).leader()).isEqualTo(2);
+    }
+
+    @Test
+    void anUnusedLinkCountsOnceItsProbesHaveSucceededForAWhile() {
+        place(1, List.of(2), List.of(2), List.of());
+        after(10, SPLIT);
+
+        responsiveToOne = List.of(2);
+
+        assertThat(after(4, SPLIT).leader()).isZero();
         assertThat(after(0, SPLIT).leader()).isEqualTo(2);
     }
 
@@ -127,7 +140,8 @@ class StrandedLeadersTest {
         for (int second = 0; second <= seconds; second++) {
             nowNanos += TimeUnit.SECONDS.toNanos(1);
             reports.forEach((follower, leaders) -> links.add(follower, leaders, nowNanos));
-            var stranded = new StrandedLeaders(image, ControllerSettings.DEFAULTS, links, nowNanos);
+            working.add(1, responsiveToOne, nowNanos);
+            var stranded = new StrandedLeaders(image, ControllerSettings.DEFAULTS, links, working, nowNanos);
             image = TestImages.apply(image, stranded.plan().records());
         }
         return TestImages.partition(image, "t", 0);

@@ -84,6 +84,9 @@ final class QuorumCatalog {
     static final MetricDefinition CONTROLLER_LEFT_FULL = counter(
             "moldau_controller_leaders_left_full_directories_total",
             "Leaderships the active controller moved away from log directories whose disk is full.");
+    static final MetricDefinition CONTROLLER_STRANDED = counter(
+            "moldau_controller_stranded_leaders_replaced_total",
+            "Running leaders that the active controller replaced, because too few replicas reached them for `min.insync.replicas`.");
 
     static final Area QUORUM_AREA = Area.of(
             "Quorum and controller",
@@ -118,7 +121,8 @@ final class QuorumCatalog {
             CONTROLLER_OVERLOADED,
             CONTROLLER_FENCED,
             CONTROLLER_SILENT_FENCED,
-            CONTROLLER_LEFT_FULL);
+            CONTROLLER_LEFT_FULL,
+            CONTROLLER_STRANDED);
 
     private QuorumCatalog() {}
 }

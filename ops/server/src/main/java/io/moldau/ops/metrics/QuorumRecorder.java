@@ -28,6 +28,7 @@ final class QuorumRecorder implements QuorumMetrics, ControllerMetrics, MetricSo
     private final LongAdder brokersFenced = new LongAdder();
     private final LongAdder silentFenced = new LongAdder();
     private final LongAdder leadersLeftFull = new LongAdder();
+    private final LongAdder strandedLeaders = new LongAdder();
 
     /// Null unless this controller is active.
     private volatile @Nullable BalanceGauges balancer;
@@ -102,6 +103,11 @@ final class QuorumRecorder implements QuorumMetrics, ControllerMetrics, MetricSo
     }
 
     @Override
+    public void strandedLeadersReplaced(int partitions) {
+        strandedLeaders.add(partitions);
+    }
+
+    @Override
     public void balancer(BalanceGauges gauges) {
         balancer = gauges;
     }
@@ -133,5 +139,6 @@ final class QuorumRecorder implements QuorumMetrics, ControllerMetrics, MetricSo
         into.add(QuorumCatalog.CONTROLLER_FENCED, brokersFenced);
         into.add(QuorumCatalog.CONTROLLER_SILENT_FENCED, silentFenced);
         into.add(QuorumCatalog.CONTROLLER_LEFT_FULL, leadersLeftFull);
+        into.add(QuorumCatalog.CONTROLLER_STRANDED, strandedLeaders);
     }
 }

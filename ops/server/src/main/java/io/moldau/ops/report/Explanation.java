@@ -215,7 +215,8 @@ public final class Explanation {
                             : Finding.warning(
                                     "broker " + id + " is online but lags behind the leader, broker "
                                             + partition.leader(),
-                                    "It is catching up after a restart, or is too slow: check its disk, its network and"
+                                    "It is catching up after a restart, is too slow, or cannot reach the leader, which"
+                                            + " the hazard broker_listener_unreachable shows. Check its disk, its network and"
                                             + " replication throttles ('moldau configs show broker " + id + "')."));
         }
         return causes;

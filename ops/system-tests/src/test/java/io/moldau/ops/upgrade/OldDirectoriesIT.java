@@ -45,7 +45,8 @@ class OldDirectoriesIT {
             Map.entry("level-12", 12),
             Map.entry("level-13", 13),
             Map.entry("level-14", 14),
-            Map.entry("level-15", 15)));
+            Map.entry("level-15", 15),
+            Map.entry("level-16", 16)));
 
     @TempDir
     private Path folder;

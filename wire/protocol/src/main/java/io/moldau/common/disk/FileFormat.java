@@ -33,7 +33,7 @@ public enum FileFormat {
     EXPIRED_TOMBSTONES("moldau-expired", 1, 1),
 
     /// The stamp of the quorum's directory, so its version rises with every level.
-    QUORUM_PROPERTIES("quorum\\.properties", 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16),
+    QUORUM_PROPERTIES("quorum\\.properties", 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17),
     RAFT_MARK("(commit|vote|voters|log)\\.mark", 0, 0),
     /// Our entries, in Ratis' segments and in the copies of truncated ones.
     RAFT_ENTRY(

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/// From which brokers each broker gets no response, and since when it has reported that.
+/// The links that each broker reports in one state, such as broken, and since when it has reported that.
 ///
 /// Pure. Owned by the controller's thread. It holds one report for each broker, and a time for each link in those.
-public final class BrokenLinks {
+public final class LinkReports {
 
     /// Followers repeat their reports four times a second.
     private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -16,7 +16,7 @@ public final class BrokenLinks {
     /// Longer than the fencing of a hung broker, whose kernel still accepts connections.
     static final long LASTING_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /// A follower gets no response from a leader.
+    /// The way of a follower's requests to a leader, and of the responses.
     public record Link(int follower, int leader) {
         boolean has(int brokerId) {
             return follower == brokerId || leader == brokerId;
@@ -38,7 +38,7 @@ public final class BrokenLinks {
         leaders.forEach(leader -> lastNanos.put(new Link(follower, leader), nowNanos));
     }
 
-    /// Also those that have just returned: when a fault ends, its links return one by one.
+    /// Also those that were reported a moment ago: when a fault ends, its links return one by one.
     public List<Link> recent(long nowNanos) {
         dropOld(nowNanos);
         return List.copyOf(lastNanos.keySet());
