@@ -58,6 +58,7 @@ final class Balancer {
     private final long originNanos;
     private final ControllerMetrics metrics;
     private final CancellationWaits cancellations;
+    private final BrokerLiveness liveness;
 
     private final LoadReports reports = new LoadReports();
     private final Settling settling = new Settling();
@@ -92,6 +93,7 @@ final class Balancer {
             ControllerMetrics metrics,
             BrokerLiveness liveness) {
         this.cancellations = new CancellationWaits(liveness, queue);
+        this.liveness = liveness;
         this.controller = controller;
         this.queue = queue;
         this.loop = loop;
@@ -265,7 +267,8 @@ final class Balancer {
         var _ = queue.submit(
                         "applyMoves",
                         context,
-                        image -> ApplyMoves.plan(image, controller, work, time.milliseconds()),
+                        image -> ApplyMoves.plan(
+                                image, controller, work, liveness.disconnectedFollowers(), time.milliseconds()),
                         (done, _) -> {
                             applied(work, done, reasonsToCancel);
                             return done;

@@ -6,6 +6,7 @@ import io.moldau.common.hazard.Hazards;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.controller.ControllerReachability.Decision;
 import io.moldau.metadata.controller.op.BrokerHeartbeat;
+import io.moldau.metadata.controller.op.DisconnectedFollowers;
 import io.moldau.metadata.controller.op.FenceBroker;
 import io.moldau.metadata.controller.op.LostDirectories;
 import io.moldau.metadata.controller.op.RegisterBroker;
@@ -436,6 +437,10 @@ final class BrokerLiveness {
 
     LinkReports brokenLinks() {
         return unreachable.links();
+    }
+
+    DisconnectedFollowers disconnectedFollowers() {
+        return new DisconnectedFollowers(Set.copyOf(brokenLinks().recent(time.nanoseconds())));
     }
 
     LinkReports workingLinks() {

@@ -108,14 +108,20 @@ final class ControllerTasks {
 
     private static ControllerTask<Integer> vacateBrokers(ControllerParts p) {
         var vacate = new VacateBrokers(p.settings(), p.liveness()::mayTakeOver);
-        return new ControllerTask<>("vacateBrokers", 0, 0, VacateBrokers::isNeeded, vacate::plan, moved -> {
-            if (moved > 0) {
-                LOG.info(
-                        "leaders moved away from brokers that are draining, slow, unreachable or stopping: partitions={}",
-                        moved);
-            }
-            return false;
-        });
+        return new ControllerTask<>(
+                "vacateBrokers",
+                0,
+                0,
+                VacateBrokers::isNeeded,
+                image -> vacate.plan(image, p.liveness().disconnectedFollowers()),
+                moved -> {
+                    if (moved > 0) {
+                        LOG.info(
+                                "leaders moved away from brokers that are draining, slow, unreachable or stopping: partitions={}",
+                                moved);
+                    }
+                    return false;
+                });
     }
 
     private static ControllerTask<Integer> replaceStrandedLeaders(ControllerParts p) {
@@ -145,7 +151,12 @@ final class ControllerTasks {
         long intervalMs = settings.checkIntervalMs();
         var balance = new BalanceLeaders(p.settings(), p.reports());
         return new ControllerTask<>(
-                "balanceLeaders", intervalMs, intervalMs, _ -> settings.enabled(), balance::plan, more -> more);
+                "balanceLeaders",
+                intervalMs,
+                intervalMs,
+                _ -> settings.enabled(),
+                image -> balance.plan(image, p.liveness().disconnectedFollowers()),
+                more -> more);
     }
 
     private static ControllerTask<Integer> expireDelegationTokens(ControllerParts p) {

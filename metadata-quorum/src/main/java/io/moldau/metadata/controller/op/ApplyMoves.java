@@ -54,23 +54,32 @@ public final class ApplyMoves {
     private final ClusterImage cluster;
     private final TopicRules rules;
     private final BalanceSettings settings;
+    private final DisconnectedFollowers disconnected;
     private final long nowMs;
     private final List<MetadataRecord> records = new ArrayList<>();
 
     /// Each record is computed on the same image, so a partition gets at most one.
     private final Set<PartitionKey> changed = new HashSet<>();
 
-    private ApplyMoves(MetadataImage image, ControllerSettings controller, long nowMs) {
+    private ApplyMoves(
+            MetadataImage image, ControllerSettings controller, DisconnectedFollowers disconnected, long nowMs) {
         this.image = image;
         this.cluster = image.cluster();
         this.rules = new TopicRules(image, controller);
         this.settings = controller.balance().balancer().in(image);
+        this.disconnected = disconnected;
         this.nowMs = nowMs;
     }
 
+    /// @param disconnected a partition is not balanced while its ISR has one; drains continue
     /// @param nowMs the wall clock
-    public static ControllerResult<Done> plan(MetadataImage image, ControllerSettings settings, Work work, long nowMs) {
-        return new ApplyMoves(image, settings, nowMs).apply(work);
+    public static ControllerResult<Done> plan(
+            MetadataImage image,
+            ControllerSettings settings,
+            Work work,
+            DisconnectedFollowers disconnected,
+            long nowMs) {
+        return new ApplyMoves(image, settings, disconnected, nowMs).apply(work);
     }
 
     private ControllerResult<Done> apply(Work work) {
@@ -158,6 +167,7 @@ public final class ApplyMoves {
                         : settings.modeOrAdvise().acts())
                 && !partition.isReassigning()
                 && partition.isr().containsAll(partition.replicas())
+                && !disconnected.anyInSync(partition)
                 && !partition.placed().isHeld(nowMs, settings.manualHoldMs());
     }
 
@@ -179,7 +189,7 @@ public final class ApplyMoves {
 
     private Optional<MetadataRecord> elect(
             PartitionRegistration partition, PartitionChange change, PartitionRules unused) {
-        return partition.leader() == partition.preferredReplica()
+        return partition.leader() == partition.preferredReplica() || disconnected.anyInSync(partition)
                 ? Optional.empty()
                 : change.mode(LeaderElector.Mode.PREFERRED).build();
     }

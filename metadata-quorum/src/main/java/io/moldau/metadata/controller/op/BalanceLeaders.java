@@ -33,7 +33,9 @@ public final class BalanceLeaders {
     }
 
     /// Answers whether there is more to do.
-    public ControllerResult<Boolean> plan(MetadataImage image) {
+    ///
+    /// @param disconnected a partition keeps its leader while its ISR has one
+    public ControllerResult<Boolean> plan(MetadataImage image, DisconnectedFollowers disconnected) {
         var rules = new TopicRules(image, settings, reports);
         var records = new ArrayList<MetadataRecord>();
         for (TopicImage topic : image.topics().topics()) {
@@ -42,7 +44,7 @@ public final class BalanceLeaders {
                     topic.partitions().entrySet()) {
                 PartitionRegistration partition = entry.getValue();
                 boolean leaderless = !partition.hasLeader() && topicRules.uncleanElection();
-                if (!leaderless && !prefersAnother(image, partition)) {
+                if (!leaderless && (!prefersAnother(image, partition) || disconnected.anyInSync(partition))) {
                     continue;
                 }
                 if (records.size() == MAX_ELECTIONS) {

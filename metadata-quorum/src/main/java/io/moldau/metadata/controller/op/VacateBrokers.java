@@ -8,9 +8,11 @@ import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.LeaderElector;
 import io.moldau.metadata.partition.PartitionChange;
 import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.metadata.partition.PartitionRules;
 import io.moldau.metadata.record.MetadataRecord;
 import java.util.ArrayList;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.IntPredicate;
 
@@ -27,7 +29,9 @@ public record VacateBrokers(ControllerSettings settings, BiPredicate<PartitionRe
     }
 
     /// The response is the number of leaders moved.
-    public ControllerResult<Integer> plan(MetadataImage image) {
+    ///
+    /// @param disconnected one of them takes over only if no other replica can
+    public ControllerResult<Integer> plan(MetadataImage image, DisconnectedFollowers disconnected) {
         var records = new ArrayList<MetadataRecord>();
         var rules = new TopicRules(image, settings);
         ClusterImage cluster = image.cluster();
@@ -45,13 +49,25 @@ public record VacateBrokers(ControllerSettings settings, BiPredicate<PartitionRe
                 boolean unreachable = cluster.mode(partition.leader()).unreachable();
                 IntPredicate mayLead = id -> cluster.isActive(id)
                         && (!unreachable || id == partition.leader() || mayTakeOver.test(partition, id));
-                new PartitionChange(partition, topic.id(), entry.getKey(), mayLead, rules.of(topic.name()))
-                        .mode(LeaderElector.Mode.ROOM)
-                        .build()
-                        .filter(record -> record.getPartitionChange().hasLeader())
+                PartitionRules ofTopic = rules.of(topic.name());
+                handOver(
+                                topic,
+                                entry.getKey(),
+                                partition,
+                                mayLead.and(id -> !disconnected.includes(partition, id)),
+                                ofTopic)
+                        .or(() -> handOver(topic, entry.getKey(), partition, mayLead, ofTopic))
                         .ifPresent(records::add);
             }
         }
         return ControllerResult.of(records, records.size());
+    }
+
+    private static Optional<MetadataRecord> handOver(
+            TopicImage topic, int id, PartitionRegistration partition, IntPredicate mayLead, PartitionRules rules) {
+        return new PartitionChange(partition, topic.id(), id, mayLead, rules)
+                .mode(LeaderElector.Mode.ROOM)
+                .build()
+                .filter(record -> record.getPartitionChange().hasLeader());
     }
 }

@@ -69,7 +69,11 @@ class LeaveFullDirectoriesTest {
     }
 
     private void balance() {
-        image = TestImages.apply(image, new BalanceLeaders(settings).plan(image).records());
+        image = TestImages.apply(
+                image,
+                new BalanceLeaders(settings)
+                        .plan(image, DisconnectedFollowers.NONE)
+                        .records());
     }
 
     private PartitionRegistration partition(int id) {

@@ -245,7 +245,11 @@ class LostReplicasTest {
     }
 
     private void electPeriodically() {
-        image = TestImages.apply(image, new BalanceLeaders(SETTINGS).plan(image).records());
+        image = TestImages.apply(
+                image,
+                new BalanceLeaders(SETTINGS)
+                        .plan(image, DisconnectedFollowers.NONE)
+                        .records());
     }
 
     @Test

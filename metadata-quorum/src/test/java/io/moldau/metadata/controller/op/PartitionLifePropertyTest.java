@@ -436,7 +436,7 @@ class PartitionLifePropertyTest {
                                 allowUncleanElections("t0");
                             }
                         }
-                        default -> run("balance", new BalanceLeaders(settings).plan(image));
+                        default -> run("balance", new BalanceLeaders(settings).plan(image, DisconnectedFollowers.NONE));
                     }
                 }
                 default -> {
