@@ -19,6 +19,10 @@ import java.util.function.IntConsumer;
 /// Sends nothing itself. Owned by [SilenceComponent].
 final class ResponseWatch {
 
+    /// A new watch counts as responsive for this long, so it must be less than the controller requires of a working
+    /// link.
+    private static final long RESPONSIVE_MS = 2_000;
+
     private final PeerActivity activity;
     private final Map<Integer, PeerSilence> watched = new TreeMap<>();
     /// Until they respond to a probe.
@@ -85,10 +89,10 @@ final class ResponseWatch {
                 .toList();
     }
 
-    /// Those of the brokers that are watched, and not yet silent for so long.
-    List<Integer> responsive(Set<Integer> brokers, long timeoutMs) {
+    /// Those of the brokers that are watched, and have responded lately or were just added.
+    List<Integer> responsive(Set<Integer> brokers) {
         return watched.entrySet().stream()
-                .filter(it -> brokers.contains(it.getKey()) && it.getValue().silentMs() < timeoutMs)
+                .filter(it -> brokers.contains(it.getKey()) && it.getValue().silentMs() < RESPONSIVE_MS)
                 .map(Map.Entry::getKey)
                 .toList();
     }

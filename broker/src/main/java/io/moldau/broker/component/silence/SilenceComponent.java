@@ -171,7 +171,7 @@ public final class SilenceComponent implements Component, MetadataPublisher, Aut
         if (!reporting && (reportedAny || any)) {
             reporting = true;
             reportedAny = any;
-            List<Integer> responsive = responses.responsive(eligible, timeoutMs);
+            List<Integer> responsive = responses.responsive(eligible);
             sends.add(() -> send(silent, unresponsive, responsive));
         }
         schedule();

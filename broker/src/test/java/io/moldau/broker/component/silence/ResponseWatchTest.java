@@ -33,16 +33,24 @@ class ResponseWatchTest {
         eligible = Set.of(1);
         responds = true;
         pass(30_000);
-        assertThat(watch.responsive(eligible, 2_000)).containsExactly(1);
+        assertThat(watch.responsive(eligible)).containsExactly(1);
 
         responds = false;
         pass(3_000);
-        assertThat(watch.responsive(eligible, 2_000)).isEmpty();
+        assertThat(watch.responsive(eligible)).isEmpty();
         assertThat(watch.silentFor(2_000)).containsExactly(1);
 
         eligible = Set.of();
         pass(PeerSilence.TICK_MS);
         assertThat(watch.silentFor(2_000)).isEmpty();
+    }
+
+    @Test
+    void anEligibleLeaderThatNeverRespondsIsResponsiveForLessThanTheControllerRequires() {
+        eligible = Set.of(1);
+        pass(3_000);
+
+        assertThat(watch.responsive(eligible)).isEmpty();
     }
 
     private void pass(long ms) {

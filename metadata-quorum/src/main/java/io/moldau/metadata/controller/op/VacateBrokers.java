@@ -50,12 +50,8 @@ public record VacateBrokers(ControllerSettings settings, BiPredicate<PartitionRe
                 IntPredicate mayLead = id -> cluster.isActive(id)
                         && (!unreachable || id == partition.leader() || mayTakeOver.test(partition, id));
                 PartitionRules ofTopic = rules.of(topic.name());
-                handOver(
-                                topic,
-                                entry.getKey(),
-                                partition,
-                                mayLead.and(id -> !disconnected.includes(partition, id)),
-                                ofTopic)
+                IntPredicate connected = mayLead.and(id -> !disconnected.includes(partition, id));
+                handOver(topic, entry.getKey(), partition, connected, ofTopic)
                         .or(() -> handOver(topic, entry.getKey(), partition, mayLead, ofTopic))
                         .ifPresent(records::add);
             }
