@@ -215,7 +215,8 @@ public record PartitionTier(Partition partition) {
     boolean mayConflict(TierPointer tier) {
         try {
             return conflicts(tier);
-        } catch (ApiException _) {
+        } catch (ApiException e) {
+            LOG.warn("Cannot compare a log with its tier partition={}: {}", partition.topicPartition(), e.getMessage());
             return true;
         } catch (StorageException e) {
             partition.services.onStorageFailure().accept(e);
