@@ -1908,7 +1908,7 @@ tests:
               instance: "a:9644"
             exp_annotations:
               summary: "a:9644 is a broker of a quorum that a recovery has replaced"
-              description: "It rejects produce requests until it joins the recovered quorum. Start the recovered controller, or restart the broker with settings that name it. `/ready` has the details."
+              description: "It rejects records and commits until it joins the recovered quorum. Unless that is a drill, start the recovered controller, or restart the broker with settings that name it. `/ready` has the details."
               runbook_url: "ops/docs/operations.md#moldaubrokersuperseded"
   - interval: 30s
     name: MoldauUnreadableSetting

@@ -1,7 +1,6 @@
 package io.moldau.broker.request;
 
 import io.moldau.wire.message.FetchRequestData;
-import io.moldau.wire.message.ProduceRequestData;
 import io.moldau.wire.protocol.Message;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -11,13 +10,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Closes the connections of producers, consumers and group members, which makes them request metadata, usually from
 /// another broker. An error code would not: a client prefers a broker to which it is connected. A client that returns
-/// is served, except as [#rejectProduces] says. Thread-safe; it holds one entry for each such connection.
+/// is served, except as [#reject] says. Thread-safe; it holds one entry for each such connection.
 public final class ClientRedirects {
 
     /// Guarded by itself.
     private final Set<Runnable> connections = new LinkedHashSet<>();
 
-    private volatile @Nullable Predicate<ProduceRequestData> rejected;
+    private volatile @Nullable Predicate<Message> rejected;
 
     /// @param close ends the connection's waiting requests and closes it; called on any thread
     /// @return to be run when the connection has closed
@@ -40,17 +39,19 @@ public final class ClientRedirects {
         open.forEach(Runnable::run);
     }
 
+    /// Closes the connection of each such request, without handling it.
+    ///
     /// A Java producer that returns at once sends its metadata request behind a produce request that waits here for
     /// ever. While such requests are rejected it has no connection to this broker, and asks another.
     ///
     /// @param which null for none
-    public void rejectProduces(@Nullable Predicate<ProduceRequestData> which) {
+    public void reject(@Nullable Predicate<Message> which) {
         rejected = which;
     }
 
     boolean rejects(Message request) {
-        Predicate<ProduceRequestData> which = rejected;
-        return which != null && request instanceof ProduceRequestData produce && which.test(produce);
+        Predicate<Message> which = rejected;
+        return which != null && which.test(request);
     }
 
     /// On the connection's event loop, before the request is handled.

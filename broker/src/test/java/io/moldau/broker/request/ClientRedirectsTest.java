@@ -58,7 +58,7 @@ class ClientRedirectsTest {
         var waiting = new ProduceRequestData().setAcks((short) -1);
         assertThat(redirects.rejects(waiting)).isFalse();
 
-        redirects.rejectProduces(produce -> produce.acks() == -1);
+        redirects.reject(request -> request instanceof ProduceRequestData produce && produce.acks() == -1);
 
         assertThat(redirects.rejects(waiting)).isTrue();
         assertThat(redirects.rejects(new ProduceRequestData().setAcks((short) 1)))

@@ -51,7 +51,7 @@ public interface MetadataQuorum extends AutoCloseable {
         return false;
     }
 
-    /// Whether it [is superseded][#isSuperseded()], and its log is of that incarnation.
+    /// Whether it [is superseded][#isSuperseded()], and its log is of that incarnation or was recovered from it.
     default boolean isSuperseded(Uuid incarnation) {
         return false;
     }

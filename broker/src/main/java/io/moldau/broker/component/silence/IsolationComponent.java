@@ -14,6 +14,11 @@ import io.moldau.common.hazard.Hazard;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.wire.message.EndTxnRequestData;
+import io.moldau.wire.message.OffsetCommitRequestData;
+import io.moldau.wire.message.ProduceRequestData;
+import io.moldau.wire.message.TxnOffsetCommitRequestData;
+import io.moldau.wire.protocol.Message;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
@@ -23,7 +28,7 @@ import java.util.function.Supplier;
 
 /// A leader that was replaced without its knowledge responds to fetches without records and accepts `acks=1`, so its
 /// clients see no error. When [Isolation] suspects that, this raises a hazard and redirects the clients.
-/// A broker whose quorum was replaced can lose `acks=all` records too, so it rejects all produce requests.
+/// A broker whose quorum was replaced can lose `acks=all` records too, so it rejects records and commits.
 public final class IsolationComponent implements Component {
 
     private static final long INTERVAL_MS = 1_000;
@@ -63,23 +68,28 @@ public final class IsolationComponent implements Component {
     }
 
     private synchronized void check() {
-        if (isSuperseded()) {
+        long nowNanos = node.time().nanoseconds();
+        long unconfirmedNanos = nowNanos - registrar.confirmedNanos();
+        Set<Integer> followers = isolation.watchesFollowers(unconfirmedNanos) ? inSyncFollowers() : Set.of();
+        activity.watchFetches(followers);
+        stopped.retainAll(followers);
+        Isolation.Verdict verdict = isolation.check(unconfirmedNanos, followers, this::cannotBeLeading, nowNanos);
+        boolean superseded = isSuperseded();
+        if (superseded) {
             // Asked again for each request, so that writes resume as soon as the recovered quorum confirms this broker.
-            redirects.rejectProduces(_ -> isSuperseded());
-            node.hazards().clear(Hazard.BROKER_ISOLATED, "");
-            node.hazards()
-                    .raise(
-                            Hazard.BROKER_SUPERSEDED,
-                            "",
-                            "'moldau quorum recover' has replaced this broker's quorum, and the broker has not joined"
-                                    + " the recovered one. It rejects produce requests, because other brokers may lead"
-                                    + " its partitions there. Start the recovered controller. If this broker's settings"
-                                    + " do not name it, add it to controller.quorum.bootstrap.servers, remove"
-                                    + " controller.quorum.voters, and restart the broker.");
-        } else {
-            node.hazards().clear(Hazard.BROKER_SUPERSEDED, "");
-            checkFollowers(node.time().nanoseconds());
+            redirects.reject(request -> isWrite(request) && isSuperseded());
+        } else if (verdict.silentFollowers().isEmpty()) {
+            redirects.reject(null);
+        } else if (verdict.redirect()) {
+            var pause = new ProducePause(node.nodeId(), verdict.silentFollowers(), nowNanos);
+            redirects.reject(request -> request instanceof ProduceRequestData produce
+                    && pause.rejects(produce, node.image().topics(), node.time().nanoseconds()));
         }
+        if (verdict.redirect()) {
+            redirects.closeAll();
+        }
+        reportSuperseded(superseded);
+        reportIsolated(verdict);
     }
 
     private boolean isSuperseded() {
@@ -87,22 +97,34 @@ public final class IsolationComponent implements Component {
                 registrar.confirmedNanos(), supersededNanos.get(), node.time().nanoseconds());
     }
 
-    private void checkFollowers(long nowNanos) {
-        long unconfirmedNanos = nowNanos - registrar.confirmedNanos();
-        Set<Integer> followers = isolation.watchesFollowers(unconfirmedNanos) ? inSyncFollowers() : Set.of();
-        activity.watchFetches(followers);
-        stopped.retainAll(followers);
-        Isolation.Verdict verdict = isolation.check(unconfirmedNanos, followers, this::cannotBeLeading, nowNanos);
-        if (verdict.silentFollowers().isEmpty()) {
-            redirects.rejectProduces(null);
-            node.hazards().clear(Hazard.BROKER_ISOLATED, "");
+    private static boolean isWrite(Message request) {
+        return request instanceof ProduceRequestData
+                || request instanceof OffsetCommitRequestData
+                || request instanceof TxnOffsetCommitRequestData
+                || request instanceof EndTxnRequestData;
+    }
+
+    private void reportSuperseded(boolean superseded) {
+        if (!superseded) {
+            node.hazards().clear(Hazard.BROKER_SUPERSEDED, "");
             return;
         }
-        if (verdict.redirect()) {
-            var pause = new ProducePause(node.nodeId(), verdict.silentFollowers(), nowNanos);
-            redirects.rejectProduces(produce ->
-                    pause.rejects(produce, node.image().topics(), node.time().nanoseconds()));
-            redirects.closeAll();
+        node.hazards()
+                .raise(
+                        Hazard.BROKER_SUPERSEDED,
+                        "",
+                        "'moldau quorum recover' has replaced this broker's quorum, and the broker has not joined the"
+                                + " recovered one. It rejects records and commits, because other brokers may lead its"
+                                + " partitions there. If that recovery was a drill, do not join it: see 'Rehearsing a"
+                                + " recovery' in the manual. Otherwise start the recovered controller. If this broker's"
+                                + " settings do not name it, add it to controller.quorum.bootstrap.servers, remove"
+                                + " controller.quorum.voters, and restart the broker.");
+    }
+
+    private void reportIsolated(Isolation.Verdict verdict) {
+        if (verdict.silentFollowers().isEmpty()) {
+            node.hazards().clear(Hazard.BROKER_ISOLATED, "");
+            return;
         }
         node.hazards()
                 .raise(

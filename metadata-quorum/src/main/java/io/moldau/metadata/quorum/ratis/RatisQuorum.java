@@ -322,7 +322,8 @@ public final class RatisQuorum implements MetadataQuorum {
 
     @Override
     public boolean isSuperseded(Uuid incarnation) {
-        return admission.isSuperseded(incarnation);
+        return admission.isSuperseded(incarnation)
+                || (isSuperseded() && applied.image().history().recovery().supersedes(incarnation));
     }
 
     @Override

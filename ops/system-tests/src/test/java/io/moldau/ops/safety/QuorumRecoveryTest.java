@@ -30,8 +30,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConsumerGroupOffsetsOptions;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -125,8 +129,12 @@ class QuorumRecoveryTest {
         try (first;
                 TestNode broker = broker(
                         folder.resolve("broker"), "broker.session.timeout.ms", Long.toString(session.toMillis()));
-                var producer = TextClients.producer(broker.bootstrapServers(), Map.of())) {
+                var producer = TextClients.producer(broker.bootstrapServers(), Map.of());
+                var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrapServers()))) {
             succeed("topics create orders -b " + broker.bootstrapServers());
+            admin.alterConsumerGroupOffsets("readers", Map.of(orders, new OffsetAndMetadata(0)))
+                    .all()
+                    .get();
             producer.send(new ProducerRecord<>("orders", 0, "k", "before")).get();
             first.close();
             succeed("quorum recover --data " + fresh + " --node-id 2 --without-copies --confirm --from " + lost);
@@ -136,7 +144,12 @@ class QuorumRecoveryTest {
             try (TestNode _ = controller(1, lost)) {
                 Await.whileTrue(() -> !raises(broker, Hazard.BROKER_SUPERSEDED));
                 var delayed = producer.send(new ProducerRecord<>("orders", 0, "k", "delayed"));
-                Await.pass(session);
+                var offset = Map.of(orders, new OffsetAndMetadata(1));
+                var timeout = new AlterConsumerGroupOffsetsOptions().timeoutMs((int) session.toMillis());
+                assertThatThrownBy(() -> admin.alterConsumerGroupOffsets("readers", offset, timeout)
+                                .all()
+                                .get())
+                        .hasCauseInstanceOf(TimeoutException.class);
                 assertThat(TextClients.read(broker.bootstrapServers(), orders, 0))
                         .containsExactly("k=before");
 

@@ -72,7 +72,7 @@ public enum Hazard {
     GROUP_STATE_REFUSED(false),
     /// A broker has lost the controllers and an in-sync follower, so others may lead its partitions.
     BROKER_ISOLATED(false),
-    /// A broker still has the metadata of a quorum that a recovery has replaced, so it rejects produce requests.
+    /// A broker still has the metadata of a quorum that a recovery has replaced, so it rejects records and commits.
     BROKER_SUPERSEDED(true);
 
     /// A node describes each raised hazard as a read-only broker setting, `moldau.hazard.KIND.N`, so that a client
