@@ -789,7 +789,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} is a voter of a quorum that a recovery has replaced"
-          description: "Stop it, move its metadata directory aside, and add it as a new controller. `/ready` has the details."
+          description: "Unless that recovery is a drill, stop it, move its metadata directory aside, and add it as a new controller. `/ready` has the details."
           runbook_url: "ops/docs/operations.md#moldaucontrollersuperseded"
       - alert: MoldauBrokerSuperseded
         expr: "moldau_hazards{kind=\"broker_superseded\"} > 0"

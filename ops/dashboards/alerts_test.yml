@@ -1886,7 +1886,7 @@ tests:
               instance: "a:9644"
             exp_annotations:
               summary: "a:9644 is a voter of a quorum that a recovery has replaced"
-              description: "Stop it, move its metadata directory aside, and add it as a new controller. `/ready` has the details."
+              description: "Unless that recovery is a drill, stop it, move its metadata directory aside, and add it as a new controller. `/ready` has the details."
               runbook_url: "ops/docs/operations.md#moldaucontrollersuperseded"
   - interval: 30s
     name: MoldauBrokerSuperseded

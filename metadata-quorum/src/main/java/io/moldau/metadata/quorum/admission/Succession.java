@@ -102,7 +102,8 @@ final class Succession {
                 Hazard.CONTROLLER_SUPERSEDED,
                 "controller",
                 "This controller belongs to a quorum that 'moldau quorum recover' has replaced, so it no longer votes"
-                        + " or serves metadata. To join the recovered quorum: stop this node, move " + directory
+                        + " or serves metadata. If that recovery was a drill, do not join it: see 'Rehearsing a"
+                        + " recovery' in the manual. To join the recovered quorum: stop this node, move " + directory
                         + " aside, name the recovered controller in controller.quorum.bootstrap.servers instead of"
                         + " controller.quorum.voters, start the node, and run 'moldau quorum add ID'.");
     }
