@@ -105,7 +105,7 @@ public final class ControllerOperations {
             row(
                     "electLeaders",
                     ElectLeadersRequestData.class,
-                    p -> plain(new ElectLeaders(p.settings(), p.reports())::plan)),
+                    p -> plain(new ElectLeaders(p.settings(), p.reports(), p.liveness()::disconnectedFollowers)::plan)),
             growing(
                     "alterPartitionReassignments",
                     AlterPartitionReassignmentsRequestData.class,
@@ -172,7 +172,9 @@ public final class ControllerOperations {
             row(TrashCalls.RECLAIM, _ -> plain(TrashCalls::reclaim)),
             row(StoreDeletions.CALL, _ -> plain(StoreDeletions::plan)),
             row(CommitTier.CALL, _ -> plain(CommitTier::plan)),
-            row(AlterPartition.CALL, p -> plain(new AlterPartition(p.settings())::plan)),
+            row(
+                    AlterPartition.CALL,
+                    p -> plain(new AlterPartition(p.settings(), p.liveness()::disconnectedFollowers)::plan)),
             row(AllocateProducerIds.CALL, _ -> plain(new AllocateProducerIds()::plan)));
 
     /// They would change the partitions under a restore, or hand out producer ids that the backup holds.
@@ -339,7 +341,7 @@ public final class ControllerOperations {
 
     private static ControllerOperation<AlterPartitionReassignmentsRequestData, AlterPartitionReassignmentsResponseData>
             reassign(ControllerParts p) {
-        var reassign = new AlterPartitionReassignments(p.settings());
+        var reassign = new AlterPartitionReassignments(p.settings(), p.liveness()::disconnectedFollowers);
         return new ControllerOperation<>() {
             /// Removed replicas are deleted, so the brokers of the remaining ones must have outlived the request.
             @Override

@@ -70,7 +70,7 @@ final class ControllerTasks {
     }
 
     private static ControllerTask<LeaveFullDirectories.Moved> leaveFullDirectories(ControllerParts p) {
-        var leave = new LeaveFullDirectories(p.settings());
+        var leave = new LeaveFullDirectories(p.settings(), p.liveness()::disconnectedFollowers);
         return new ControllerTask<>(
                 "leaveFullDirectories", 0, 0, LeaveFullDirectories::isNeeded, leave::plan, moved -> {
                     moved.from().forEach((brokerId, partitions) -> {
@@ -107,21 +107,15 @@ final class ControllerTasks {
     }
 
     private static ControllerTask<Integer> vacateBrokers(ControllerParts p) {
-        var vacate = new VacateBrokers(p.settings(), p.liveness()::mayTakeOver);
-        return new ControllerTask<>(
-                "vacateBrokers",
-                0,
-                0,
-                VacateBrokers::isNeeded,
-                image -> vacate.plan(image, p.liveness().disconnectedFollowers()),
-                moved -> {
-                    if (moved > 0) {
-                        LOG.info(
-                                "leaders moved away from brokers that are draining, slow, unreachable or stopping: partitions={}",
-                                moved);
-                    }
-                    return false;
-                });
+        var vacate = new VacateBrokers(p.settings(), p.liveness()::mayTakeOver, p.liveness()::disconnectedFollowers);
+        return new ControllerTask<>("vacateBrokers", 0, 0, VacateBrokers::isNeeded, vacate::plan, moved -> {
+            if (moved > 0) {
+                LOG.info(
+                        "leaders moved away from brokers that are draining, slow, unreachable or stopping: partitions={}",
+                        moved);
+            }
+            return false;
+        });
     }
 
     private static ControllerTask<Integer> replaceStrandedLeaders(ControllerParts p) {
@@ -149,14 +143,9 @@ final class ControllerTasks {
     private static ControllerTask<Boolean> balanceLeaders(ControllerParts p) {
         ControllerSettings.LeaderBalance settings = p.settings().balance();
         long intervalMs = settings.checkIntervalMs();
-        var balance = new BalanceLeaders(p.settings(), p.reports());
+        var balance = new BalanceLeaders(p.settings(), p.reports(), p.liveness()::disconnectedFollowers);
         return new ControllerTask<>(
-                "balanceLeaders",
-                intervalMs,
-                intervalMs,
-                _ -> settings.enabled(),
-                image -> balance.plan(image, p.liveness().disconnectedFollowers()),
-                more -> more);
+                "balanceLeaders", intervalMs, intervalMs, _ -> settings.enabled(), balance::plan, more -> more);
     }
 
     private static ControllerTask<Integer> expireDelegationTokens(ControllerParts p) {

@@ -209,13 +209,25 @@ public final class PartitionChange {
                         isr,
                         isr.isEmpty() ? reported.cleanCandidates(elr, replicas, absent, this::mayLead) : elr,
                         best,
-                        candidate,
+                        preferConnected(candidate),
                         this::hasRoom,
                         rules.directories()::shouldLead),
                 allowed);
         return choice.unclean() && choice.leader() != best
                 ? new LeaderElector.Choice(reported.longest(replicas, this::mayLead), true)
                 : choice;
+    }
+
+    /// Leaves out the followers that cannot reach the leader, if another in-sync follower can lead or no change is due.
+    private IntPredicate preferConnected(IntPredicate candidate) {
+        int leader = partition.leader();
+        IntPredicate connected = candidate.and(id -> rules.directories().reaches(id, leader));
+        for (int id : isr) {
+            if ((id != leader || mode == LeaderElector.Mode.PREFERRED) && connected.test(id)) {
+                return connected;
+            }
+        }
+        return candidate;
     }
 
     /// Whether a running broker has given up its leadership because its log is corrupt. It did so on the condition

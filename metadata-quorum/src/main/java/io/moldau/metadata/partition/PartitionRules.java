@@ -42,6 +42,11 @@ public record PartitionRules(
         default boolean shouldLead(int brokerId) {
             return true;
         }
+
+        /// False if the follower is known to get no responses from that leader.
+        default boolean reaches(int follower, int leader) {
+            return true;
+        }
     }
 
     /// Below level 10.

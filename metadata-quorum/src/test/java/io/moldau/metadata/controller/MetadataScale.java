@@ -5,7 +5,6 @@ import io.moldau.metadata.controller.op.AlterPartition;
 import io.moldau.metadata.controller.op.BalanceLeaders;
 import io.moldau.metadata.controller.op.BrokerHeartbeat;
 import io.moldau.metadata.controller.op.CreateTopics;
-import io.moldau.metadata.controller.op.DisconnectedFollowers;
 import io.moldau.metadata.controller.op.FenceBroker;
 import io.moldau.metadata.controller.op.RegisterBroker;
 import io.moldau.metadata.image.MetadataDelta;
@@ -75,9 +74,7 @@ public final class MetadataScale {
         step(
                 "give leaders back, first part",
                 print,
-                () -> new BalanceLeaders(settings)
-                        .plan(image, DisconnectedFollowers.NONE)
-                        .records());
+                () -> new BalanceLeaders(settings).plan(image).records());
         step(
                 "broker 1 crashed and registers",
                 print,

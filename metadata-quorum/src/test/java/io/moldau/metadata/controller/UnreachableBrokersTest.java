@@ -143,13 +143,9 @@ class UnreachableBrokersTest {
         MetadataImage before = withPartition(isr);
         var vacate = new VacateBrokers(
                 ControllerSettings.DEFAULTS,
-                (partition, replica) -> brokers.mayTakeOver(image.cluster(), partition, replica, nowNanos));
-        return TestImages.partition(
-                        TestImages.apply(
-                                before,
-                                vacate.plan(before, DisconnectedFollowers.NONE).records()),
-                        "t",
-                        0)
+                (partition, replica) -> brokers.mayTakeOver(image.cluster(), partition, replica, nowNanos),
+                () -> DisconnectedFollowers.NONE);
+        return TestImages.partition(TestImages.apply(before, vacate.plan(before).records()), "t", 0)
                 .leader();
     }
 

@@ -54,7 +54,6 @@ public final class ApplyMoves {
     private final ClusterImage cluster;
     private final TopicRules rules;
     private final BalanceSettings settings;
-    private final DisconnectedFollowers disconnected;
     private final long nowMs;
     private final List<MetadataRecord> records = new ArrayList<>();
 
@@ -65,13 +64,11 @@ public final class ApplyMoves {
             MetadataImage image, ControllerSettings controller, DisconnectedFollowers disconnected, long nowMs) {
         this.image = image;
         this.cluster = image.cluster();
-        this.rules = new TopicRules(image, controller);
+        this.rules = new TopicRules(image, controller, disconnected);
         this.settings = controller.balance().balancer().in(image);
-        this.disconnected = disconnected;
         this.nowMs = nowMs;
     }
 
-    /// @param disconnected a partition is not balanced while its ISR has one; drains continue
     /// @param nowMs the wall clock
     public static ControllerResult<Done> plan(
             MetadataImage image,
@@ -167,7 +164,6 @@ public final class ApplyMoves {
                         : settings.modeOrAdvise().acts())
                 && !partition.isReassigning()
                 && partition.isr().containsAll(partition.replicas())
-                && !disconnected.anyInSync(partition)
                 && !partition.placed().isHeld(nowMs, settings.manualHoldMs());
     }
 
@@ -189,7 +185,7 @@ public final class ApplyMoves {
 
     private Optional<MetadataRecord> elect(
             PartitionRegistration partition, PartitionChange change, PartitionRules unused) {
-        return partition.leader() == partition.preferredReplica() || disconnected.anyInSync(partition)
+        return partition.leader() == partition.preferredReplica()
                 ? Optional.empty()
                 : change.mode(LeaderElector.Mode.PREFERRED).build();
     }

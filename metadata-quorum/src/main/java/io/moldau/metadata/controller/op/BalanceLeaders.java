@@ -12,6 +12,7 @@ import io.moldau.metadata.partition.PartitionRules;
 import io.moldau.metadata.record.MetadataRecord;
 import java.util.ArrayList;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /// What the controller does about leaders from time to time: gives leaderships back to preferred replicas that are in
 /// sync, up and have room, and elects unclean leaders where a topic allows them and has none.
@@ -22,21 +23,22 @@ public final class BalanceLeaders {
 
     private final ControllerSettings settings;
     private final ReplicaReports reports;
+    private final Supplier<DisconnectedFollowers> disconnected;
 
     public BalanceLeaders(ControllerSettings settings) {
-        this(settings, new ReplicaReports());
+        this(settings, new ReplicaReports(), () -> DisconnectedFollowers.NONE);
     }
 
-    public BalanceLeaders(ControllerSettings settings, ReplicaReports reports) {
+    public BalanceLeaders(
+            ControllerSettings settings, ReplicaReports reports, Supplier<DisconnectedFollowers> disconnected) {
         this.settings = settings;
         this.reports = reports;
+        this.disconnected = disconnected;
     }
 
     /// Answers whether there is more to do.
-    ///
-    /// @param disconnected a partition keeps its leader while its ISR has one
-    public ControllerResult<Boolean> plan(MetadataImage image, DisconnectedFollowers disconnected) {
-        var rules = new TopicRules(image, settings, reports);
+    public ControllerResult<Boolean> plan(MetadataImage image) {
+        var rules = new TopicRules(image, settings, reports, disconnected.get());
         var records = new ArrayList<MetadataRecord>();
         for (TopicImage topic : image.topics().topics()) {
             PartitionRules topicRules = rules.of(topic.name());
@@ -44,7 +46,7 @@ public final class BalanceLeaders {
                     topic.partitions().entrySet()) {
                 PartitionRegistration partition = entry.getValue();
                 boolean leaderless = !partition.hasLeader() && topicRules.uncleanElection();
-                if (!leaderless && (!prefersAnother(image, partition) || disconnected.anyInSync(partition))) {
+                if (!leaderless && !prefersAnother(image, partition)) {
                     continue;
                 }
                 if (records.size() == MAX_ELECTIONS) {

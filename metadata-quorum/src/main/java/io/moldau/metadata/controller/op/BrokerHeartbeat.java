@@ -16,6 +16,7 @@ import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A broker reports: unfences it when it has caught up, fences it when it asks, and leads it through its shutdown.
@@ -35,14 +36,17 @@ public final class BrokerHeartbeat {
 
     private final ControllerSettings settings;
     private final ReplicaReports reports;
+    private final Supplier<DisconnectedFollowers> disconnected;
 
     public BrokerHeartbeat(ControllerSettings settings) {
-        this(settings, new ReplicaReports());
+        this(settings, new ReplicaReports(), () -> DisconnectedFollowers.NONE);
     }
 
-    public BrokerHeartbeat(ControllerSettings settings, ReplicaReports reports) {
+    public BrokerHeartbeat(
+            ControllerSettings settings, ReplicaReports reports, Supplier<DisconnectedFollowers> disconnected) {
         this.settings = settings;
         this.reports = reports;
+        this.disconnected = disconnected;
     }
 
     /// @param heartbeats already knows of this heartbeat
@@ -86,7 +90,7 @@ public final class BrokerHeartbeat {
             }
             if (!broker.inControlledShutdown()) {
                 records.add(change(broker, null, true));
-                records.addAll(LeaderUpdates.brokerLeftInOrder(image, broker.id(), settings));
+                records.addAll(LeaderUpdates.brokerLeftInOrder(image, broker.id(), settings, disconnected.get()));
             }
             var delta = new MetadataDelta(image);
             delta.replayAll(records);

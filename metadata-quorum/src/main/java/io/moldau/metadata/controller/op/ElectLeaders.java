@@ -20,6 +20,7 @@ import io.moldau.wire.message.ElectLeadersResponseData.ReplicaElectionResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Elects preferred leaders, or unclean ones where there is no other (KIP-183, KIP-460).
@@ -30,14 +31,17 @@ public final class ElectLeaders {
 
     private final ControllerSettings settings;
     private final ReplicaReports reports;
+    private final Supplier<DisconnectedFollowers> disconnected;
 
     public ElectLeaders(ControllerSettings settings) {
-        this(settings, new ReplicaReports());
+        this(settings, new ReplicaReports(), () -> DisconnectedFollowers.NONE);
     }
 
-    public ElectLeaders(ControllerSettings settings, ReplicaReports reports) {
+    public ElectLeaders(
+            ControllerSettings settings, ReplicaReports reports, Supplier<DisconnectedFollowers> disconnected) {
         this.settings = settings;
         this.reports = reports;
+        this.disconnected = disconnected;
     }
 
     public ControllerResult<ElectLeadersResponseData> plan(MetadataImage image, ElectLeadersRequestData request) {
@@ -48,7 +52,7 @@ public final class ElectLeaders {
                             + "; 0 elects preferred leaders, 1 unclean ones.");
         }
         boolean unclean = request.electionType() == UNCLEAN;
-        var rules = new TopicRules(image, settings, reports);
+        var rules = new TopicRules(image, settings, reports, disconnected.get());
         var results = new ArrayList<ReplicaElectionResult>();
         var records = new ArrayList<MetadataRecord>();
         @Nullable List<TopicPartitions> wanted = request.topicPartitions();
@@ -117,7 +121,7 @@ public final class ElectLeaders {
                                                     .hasRoom(
                                                             partition.preferredReplica(),
                                                             partition.directory(partition.preferredReplica()))
-                                            ? " is not up or not in sync."
+                                            ? " is not up, is not in sync, or cannot reach the leader."
                                             : " has the partition on a full disk: free disk space there first."));
         }
         record.ifPresent(records::add);

@@ -13,6 +13,7 @@ import io.moldau.metadata.record.MetadataRecord;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /// Moves leaderships away from log directories whose disk is full, to in-sync replicas that have room: such a leader
 /// refuses the records of clients. Where none of them has room, nothing moves.
@@ -21,9 +22,15 @@ import java.util.TreeMap;
 public final class LeaveFullDirectories {
 
     private final ControllerSettings settings;
+    private final Supplier<DisconnectedFollowers> disconnected;
 
     public LeaveFullDirectories(ControllerSettings settings) {
+        this(settings, () -> DisconnectedFollowers.NONE);
+    }
+
+    public LeaveFullDirectories(ControllerSettings settings, Supplier<DisconnectedFollowers> disconnected) {
         this.settings = settings;
+        this.disconnected = disconnected;
     }
 
     /// What was moved.
@@ -41,7 +48,7 @@ public final class LeaveFullDirectories {
     public ControllerResult<Moved> plan(MetadataImage image) {
         var from = new TreeMap<Integer, Integer>();
         var records = new ArrayList<MetadataRecord>();
-        var rules = new TopicRules(image, settings);
+        var rules = new TopicRules(image, settings, disconnected.get());
         for (TopicImage topic : image.topics().topics()) {
             PartitionRules topicRules = rules.of(topic.name());
             for (Map.Entry<Integer, PartitionRegistration> entry :

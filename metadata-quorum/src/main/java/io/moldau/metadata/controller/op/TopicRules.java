@@ -29,14 +29,27 @@ final class TopicRules {
         this(image, settings, new ReplicaReports());
     }
 
+    /// The same for planned changes of leaders.
+    TopicRules(MetadataImage image, ControllerSettings settings, DisconnectedFollowers disconnected) {
+        this(image, settings, new ReplicaReports(), disconnected);
+    }
+
     TopicRules(MetadataImage image, ControllerSettings settings, ReplicaReports reports) {
+        this(image, settings, reports, DisconnectedFollowers.NONE);
+    }
+
+    TopicRules(
+            MetadataImage image,
+            ControllerSettings settings,
+            ReplicaReports reports,
+            DisconnectedFollowers disconnected) {
         this.image = image;
         this.ofCluster = overridden(
                 new PartitionRules(
                         image.features().hasEligibleLeaderReplicas(),
                         settings.minInsyncReplicas(),
                         settings.uncleanLeaderElection(),
-                        new KnownDirectories(image.cluster(), image.backups().isRestoring()),
+                        new KnownDirectories(image.cluster(), image.backups().isRestoring(), disconnected),
                         // A restore fills the logs at different speeds, so a short one proves no loss.
                         (topicId, partitionId, partition) -> image.backups().isRestoring()
                                 ? ReportedLogs.NONE
@@ -48,7 +61,8 @@ final class TopicRules {
     }
 
     /// @param restoring no replica may lead yet
-    private record KnownDirectories(ClusterImage cluster, boolean restoring) implements PartitionRules.Directories {
+    private record KnownDirectories(ClusterImage cluster, boolean restoring, DisconnectedFollowers disconnected)
+            implements PartitionRules.Directories {
 
         @Override
         public boolean isOnline(int brokerId, Uuid directory) {
@@ -63,6 +77,11 @@ final class TopicRules {
         @Override
         public boolean shouldLead(int brokerId) {
             return cluster.mode(brokerId).shouldLead();
+        }
+
+        @Override
+        public boolean reaches(int follower, int leader) {
+            return !disconnected.includes(follower, leader);
         }
     }
 

@@ -8,19 +8,21 @@ import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.LeaderElector;
 import io.moldau.metadata.partition.PartitionChange;
 import io.moldau.metadata.partition.PartitionRegistration;
-import io.moldau.metadata.partition.PartitionRules;
 import io.moldau.metadata.record.MetadataRecord;
 import java.util.ArrayList;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 
 /// Moves leadership away from brokers that are draining, slow, unreachable or about to stop, where another
 /// in-sync replica can take it.
 ///
 /// @param mayTakeOver whether that replica may lead in place of an unreachable leader
-public record VacateBrokers(ControllerSettings settings, BiPredicate<PartitionRegistration, Integer> mayTakeOver) {
+public record VacateBrokers(
+        ControllerSettings settings,
+        BiPredicate<PartitionRegistration, Integer> mayTakeOver,
+        Supplier<DisconnectedFollowers> disconnected) {
 
     public static boolean isNeeded(MetadataImage image) {
         ClusterImage cluster = image.cluster();
@@ -29,11 +31,9 @@ public record VacateBrokers(ControllerSettings settings, BiPredicate<PartitionRe
     }
 
     /// The response is the number of leaders moved.
-    ///
-    /// @param disconnected one of them takes over only if no other replica can
-    public ControllerResult<Integer> plan(MetadataImage image, DisconnectedFollowers disconnected) {
+    public ControllerResult<Integer> plan(MetadataImage image) {
         var records = new ArrayList<MetadataRecord>();
-        var rules = new TopicRules(image, settings);
+        var rules = new TopicRules(image, settings, disconnected.get());
         ClusterImage cluster = image.cluster();
         for (TopicImage topic : image.topics().topics()) {
             for (Map.Entry<Integer, PartitionRegistration> entry :
@@ -49,21 +49,13 @@ public record VacateBrokers(ControllerSettings settings, BiPredicate<PartitionRe
                 boolean unreachable = cluster.mode(partition.leader()).unreachable();
                 IntPredicate mayLead = id -> cluster.isActive(id)
                         && (!unreachable || id == partition.leader() || mayTakeOver.test(partition, id));
-                PartitionRules ofTopic = rules.of(topic.name());
-                IntPredicate connected = mayLead.and(id -> !disconnected.includes(partition, id));
-                handOver(topic, entry.getKey(), partition, connected, ofTopic)
-                        .or(() -> handOver(topic, entry.getKey(), partition, mayLead, ofTopic))
+                new PartitionChange(partition, topic.id(), entry.getKey(), mayLead, rules.of(topic.name()))
+                        .mode(LeaderElector.Mode.ROOM)
+                        .build()
+                        .filter(record -> record.getPartitionChange().hasLeader())
                         .ifPresent(records::add);
             }
         }
         return ControllerResult.of(records, records.size());
-    }
-
-    private static Optional<MetadataRecord> handOver(
-            TopicImage topic, int id, PartitionRegistration partition, IntPredicate mayLead, PartitionRules rules) {
-        return new PartitionChange(partition, topic.id(), id, mayLead, rules)
-                .mode(LeaderElector.Mode.ROOM)
-                .build()
-                .filter(record -> record.getPartitionChange().hasLeader());
     }
 }

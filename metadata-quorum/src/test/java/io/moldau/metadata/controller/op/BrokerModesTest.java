@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.common.Uuid;
-import io.moldau.metadata.balance.PartitionKey;
 import io.moldau.metadata.controller.ControllerResult;
 import io.moldau.metadata.controller.ControllerSettings;
-import io.moldau.metadata.controller.LinkReports.Link;
 import io.moldau.metadata.controller.TestImages;
 import io.moldau.metadata.image.BrokerMode;
 import io.moldau.metadata.image.MetadataImage;
@@ -24,7 +22,6 @@ import io.moldau.metadata.record.PartitionRecord;
 import io.moldau.metadata.record.TopicRecord;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -105,42 +102,14 @@ class BrokerModesTest {
         assertThat(change(0, Action.DRAIN)).isTrue();
         assertThat(change(0, Action.DRAIN)).isFalse();
 
-        apply(new VacateBrokers(settings, (_, _) -> true).plan(image, DisconnectedFollowers.NONE));
-        apply(new BalanceLeaders(settings).plan(image, DisconnectedFollowers.NONE));
+        apply(new VacateBrokers(settings, (_, _) -> true, () -> DisconnectedFollowers.NONE).plan(image));
+        apply(new BalanceLeaders(settings).plan(image));
         assertThat(List.of(leader(0), leader(1))).containsExactly(1, 0);
 
         change(0, Action.UNDRAIN);
-        apply(new BalanceLeaders(settings).plan(image, DisconnectedFollowers.NONE));
+        apply(new BalanceLeaders(settings).plan(image));
         assertThat(leader(0)).isZero();
         assertThat(image.cluster().modeMap()).isEmpty();
-    }
-
-    @Test
-    void aDrainPrefersAFollowerThatReachesTheLeader() {
-        partition(0, List.of(0, 1, 2), List.of(0, 1, 2));
-        partition(1, List.of(0, 1), List.of(0, 1));
-        change(0, Action.DRAIN);
-
-        apply(new VacateBrokers(settings, (_, _) -> true)
-                .plan(image, new DisconnectedFollowers(Set.of(new Link(1, 0)))));
-
-        assertThat(List.of(leader(0), leader(1))).containsExactly(2, 1);
-    }
-
-    @Test
-    void noLeaderMovesForBalanceWhileAnInSyncFollowerCannotReachIt() {
-        partition(0, List.of(0, 1, 2), List.of(1, 0, 2));
-        partition(1, List.of(0, 1, 2), List.of(1, 0));
-        partition(2, List.of(0, 1, 2), List.of(1, 0));
-        var disconnected = new DisconnectedFollowers(Set.of(new Link(2, 1)));
-        var elect = List.of(new PartitionKey(TOPIC, 0), new PartitionKey(TOPIC, 1));
-        var work = new ApplyMoves.Work(List.of(), Set.of(), elect, Map.of(), Set.of());
-
-        apply(ApplyMoves.plan(image, settings, work, disconnected, NOW_MS));
-        assertThat(List.of(leader(0), leader(1), leader(2))).containsExactly(1, 0, 1);
-
-        apply(new BalanceLeaders(settings).plan(image, disconnected));
-        assertThat(List.of(leader(0), leader(1), leader(2))).containsExactly(1, 0, 0);
     }
 
     @Test

@@ -69,11 +69,7 @@ class LeaveFullDirectoriesTest {
     }
 
     private void balance() {
-        image = TestImages.apply(
-                image,
-                new BalanceLeaders(settings)
-                        .plan(image, DisconnectedFollowers.NONE)
-                        .records());
+        image = TestImages.apply(image, new BalanceLeaders(settings).plan(image).records());
     }
 
     private PartitionRegistration partition(int id) {

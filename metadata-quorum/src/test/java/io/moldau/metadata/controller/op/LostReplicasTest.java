@@ -245,11 +245,7 @@ class LostReplicasTest {
     }
 
     private void electPeriodically() {
-        image = TestImages.apply(
-                image,
-                new BalanceLeaders(SETTINGS)
-                        .plan(image, DisconnectedFollowers.NONE)
-                        .records());
+        image = TestImages.apply(image, new BalanceLeaders(SETTINGS).plan(image).records());
     }
 
     @Test

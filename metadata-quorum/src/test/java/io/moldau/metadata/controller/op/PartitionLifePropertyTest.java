@@ -185,7 +185,10 @@ class PartitionLifePropertyTest {
                     }
                 });
             }
-            run("report " + id, new BrokerHeartbeat(settings, reports).plan(image, request.build(), heartbeats));
+            run(
+                    "report " + id,
+                    new BrokerHeartbeat(settings, reports, () -> DisconnectedFollowers.NONE)
+                            .plan(image, request.build(), heartbeats));
         }
 
         int lastEpoch(List<Integer> log) {
@@ -436,7 +439,7 @@ class PartitionLifePropertyTest {
                                 allowUncleanElections("t0");
                             }
                         }
-                        default -> run("balance", new BalanceLeaders(settings).plan(image, DisconnectedFollowers.NONE));
+                        default -> run("balance", new BalanceLeaders(settings).plan(image));
                     }
                 }
                 default -> {
