@@ -9,9 +9,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -57,28 +55,17 @@ class TcpProxyTest {
         assertThat(near.getInputStream().read()).isEqualTo(-1);
     }
 
+    /// The JVM does not preempt a virtual thread, so slow look-ups there would stop the open connections.
     @Test
-    void slowLookUpsOfNewConnectionsDoNotStopOpenOnes() throws Exception {
-        int processors = Runtime.getRuntime().availableProcessors();
-        var begun = new CountDownLatch(processors);
-        var ended = new AtomicBoolean();
-        IntFunction<Link> busy = _ -> {
-            begun.countDown();
-            while (!ended.get()) {
-                Thread.onSpinWait();
-            }
+    void linksAreLookedUpOnPlatformThreads() throws Exception {
+        var thread = new CompletableFuture<Thread>();
+        IntFunction<Link> lookUp = _ -> {
+            thread.complete(Thread.currentThread());
             return link;
         };
-        try (var other = TcpProxy.open(0, target.getLocalPort(), busy)) {
-            for (int i = 0; i < processors; i++) {
-                new Socket(InetAddress.getLoopbackAddress(), other.port()).close();
-            }
-            assertThat(begun.await(1, TimeUnit.MINUTES)).isTrue();
-
-            near.getOutputStream().write(7);
-            assertThat(far.getInputStream().read()).isEqualTo(7);
-        } finally {
-            ended.set(true);
+        try (var other = TcpProxy.open(0, target.getLocalPort(), lookUp);
+                var _ = new Socket(InetAddress.getLoopbackAddress(), other.port())) {
+            assertThat(thread.get().isVirtual()).isFalse();
         }
     }
 
