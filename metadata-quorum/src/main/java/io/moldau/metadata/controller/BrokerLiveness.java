@@ -308,7 +308,7 @@ final class BrokerLiveness {
     }
 
     ControllerOperation<BrokerHeartbeatRequest, BrokerHeartbeatResponse> heartbeat(ReplicaReports reports) {
-        var heartbeat = new BrokerHeartbeat(settings, reports, this::disconnectedFollowers);
+        var heartbeat = new BrokerHeartbeat(settings, reports);
         return new ControllerOperation<>() {
             @Override
             public CompletableFuture<ControllerOperation<BrokerHeartbeatRequest, BrokerHeartbeatResponse>> prepare(

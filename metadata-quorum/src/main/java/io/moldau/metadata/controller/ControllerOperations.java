@@ -172,9 +172,7 @@ public final class ControllerOperations {
             row(TrashCalls.RECLAIM, _ -> plain(TrashCalls::reclaim)),
             row(StoreDeletions.CALL, _ -> plain(StoreDeletions::plan)),
             row(CommitTier.CALL, _ -> plain(CommitTier::plan)),
-            row(
-                    AlterPartition.CALL,
-                    p -> plain(new AlterPartition(p.settings(), p.liveness()::disconnectedFollowers)::plan)),
+            row(AlterPartition.CALL, p -> plain(new AlterPartition(p.settings())::plan)),
             row(AllocateProducerIds.CALL, _ -> plain(new AllocateProducerIds()::plan)));
 
     /// They would change the partitions under a restore, or hand out producer ids that the backup holds.
@@ -341,7 +339,7 @@ public final class ControllerOperations {
 
     private static ControllerOperation<AlterPartitionReassignmentsRequestData, AlterPartitionReassignmentsResponseData>
             reassign(ControllerParts p) {
-        var reassign = new AlterPartitionReassignments(p.settings(), p.liveness()::disconnectedFollowers);
+        var reassign = new AlterPartitionReassignments(p.settings());
         return new ControllerOperation<>() {
             /// Removed replicas are deleted, so the brokers of the remaining ones must have outlived the request.
             @Override

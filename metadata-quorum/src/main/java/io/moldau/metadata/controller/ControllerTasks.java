@@ -70,7 +70,7 @@ final class ControllerTasks {
     }
 
     private static ControllerTask<LeaveFullDirectories.Moved> leaveFullDirectories(ControllerParts p) {
-        var leave = new LeaveFullDirectories(p.settings(), p.liveness()::disconnectedFollowers);
+        var leave = new LeaveFullDirectories(p.settings());
         return new ControllerTask<>(
                 "leaveFullDirectories", 0, 0, LeaveFullDirectories::isNeeded, leave::plan, moved -> {
                     moved.from().forEach((brokerId, partitions) -> {
@@ -107,7 +107,7 @@ final class ControllerTasks {
     }
 
     private static ControllerTask<Integer> vacateBrokers(ControllerParts p) {
-        var vacate = new VacateBrokers(p.settings(), p.liveness()::mayTakeOver, p.liveness()::disconnectedFollowers);
+        var vacate = new VacateBrokers(p.settings(), p.liveness()::mayTakeOver);
         return new ControllerTask<>("vacateBrokers", 0, 0, VacateBrokers::isNeeded, vacate::plan, moved -> {
             if (moved > 0) {
                 LOG.info(

@@ -218,16 +218,13 @@ public final class PartitionChange {
                 : choice;
     }
 
-    /// Leaves out the followers that cannot reach the leader, if another in-sync follower can lead or no change is due.
+    /// A preferred election can wait for a follower that cannot reach the leader. Any other may need that follower
+    /// as the leader, if its own requests are blocked but those of the other replicas reach it.
     private IntPredicate preferConnected(IntPredicate candidate) {
         int leader = partition.leader();
-        IntPredicate connected = candidate.and(id -> rules.directories().reaches(id, leader));
-        for (int id : isr) {
-            if ((id != leader || mode == LeaderElector.Mode.PREFERRED) && connected.test(id)) {
-                return connected;
-            }
-        }
-        return candidate;
+        return mode == LeaderElector.Mode.PREFERRED && isr.contains(leader) && candidate.test(leader)
+                ? candidate.and(id -> rules.directories().reaches(id, leader))
+                : candidate;
     }
 
     /// Whether a running broker has given up its leadership because its log is corrupt. It did so on the condition

@@ -3,7 +3,6 @@ package io.moldau.metadata.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.common.Uuid;
-import io.moldau.metadata.controller.op.DisconnectedFollowers;
 import io.moldau.metadata.controller.op.VacateBrokers;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.message.ReportSilenceRequest;
@@ -143,8 +142,7 @@ class UnreachableBrokersTest {
         MetadataImage before = withPartition(isr);
         var vacate = new VacateBrokers(
                 ControllerSettings.DEFAULTS,
-                (partition, replica) -> brokers.mayTakeOver(image.cluster(), partition, replica, nowNanos),
-                () -> DisconnectedFollowers.NONE);
+                (partition, replica) -> brokers.mayTakeOver(image.cluster(), partition, replica, nowNanos));
         return TestImages.partition(TestImages.apply(before, vacate.plan(before).records()), "t", 0)
                 .leader();
     }

@@ -24,7 +24,6 @@ import io.moldau.metadata.record.MetadataRecords;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A leader proposes a new ISR (KIP-497, KIP-903). Each partition is judged by itself. One that
@@ -42,21 +41,15 @@ public final class AlterPartition {
             (request, seen) -> request.toBuilder().setSeen(seen).build());
 
     private final ControllerSettings settings;
-    private final Supplier<DisconnectedFollowers> disconnected;
 
     public AlterPartition(ControllerSettings settings) {
-        this(settings, () -> DisconnectedFollowers.NONE);
-    }
-
-    public AlterPartition(ControllerSettings settings, Supplier<DisconnectedFollowers> disconnected) {
         this.settings = settings;
-        this.disconnected = disconnected;
     }
 
     public ControllerResult<AlterPartitionResponse> plan(MetadataImage image, AlterPartitionRequest request) {
         BrokerEpochs.check(image, request.getBrokerId(), request.getBrokerEpoch());
         var response = AlterPartitionResponse.newBuilder();
-        var rules = new TopicRules(image, settings, disconnected.get());
+        var rules = new TopicRules(image, settings);
         var records = new ArrayList<MetadataRecord>();
         for (TopicIsr topic : request.getTopicsList()) {
             Uuid topicId = MetadataRecords.uuid(topic.getTopicId());

@@ -26,7 +26,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Moves replicas to other brokers, or calls a move off (KIP-455). Each partition succeeds or fails by itself.
@@ -40,20 +39,14 @@ public final class AlterPartitionReassignments {
     private static final int MAX_QUOTED_CHARS = 249;
 
     private final ControllerSettings settings;
-    private final Supplier<DisconnectedFollowers> disconnected;
 
     public AlterPartitionReassignments(ControllerSettings settings) {
-        this(settings, () -> DisconnectedFollowers.NONE);
-    }
-
-    public AlterPartitionReassignments(ControllerSettings settings, Supplier<DisconnectedFollowers> disconnected) {
         this.settings = settings;
-        this.disconnected = disconnected;
     }
 
     public ControllerResult<AlterPartitionReassignmentsResponseData> plan(
             MetadataImage image, AlterPartitionReassignmentsRequestData request) {
-        var rules = new TopicRules(image, settings, disconnected.get());
+        var rules = new TopicRules(image, settings);
         var records = new ArrayList<MetadataRecord>();
         var topics = new ArrayList<ReassignableTopicResponse>();
         Set<String> duplicates = Duplicates.of(request.topics(), ReassignableTopic::name);

@@ -16,7 +16,6 @@ import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A broker reports: unfences it when it has caught up, fences it when it asks, and leads it through its shutdown.
@@ -36,17 +35,14 @@ public final class BrokerHeartbeat {
 
     private final ControllerSettings settings;
     private final ReplicaReports reports;
-    private final Supplier<DisconnectedFollowers> disconnected;
 
     public BrokerHeartbeat(ControllerSettings settings) {
-        this(settings, new ReplicaReports(), () -> DisconnectedFollowers.NONE);
+        this(settings, new ReplicaReports());
     }
 
-    public BrokerHeartbeat(
-            ControllerSettings settings, ReplicaReports reports, Supplier<DisconnectedFollowers> disconnected) {
+    public BrokerHeartbeat(ControllerSettings settings, ReplicaReports reports) {
         this.settings = settings;
         this.reports = reports;
-        this.disconnected = disconnected;
     }
 
     /// @param heartbeats already knows of this heartbeat
@@ -90,7 +86,7 @@ public final class BrokerHeartbeat {
             }
             if (!broker.inControlledShutdown()) {
                 records.add(change(broker, null, true));
-                records.addAll(LeaderUpdates.brokerLeftInOrder(image, broker.id(), settings, disconnected.get()));
+                records.addAll(LeaderUpdates.brokerLeftInOrder(image, broker.id(), settings));
             }
             var delta = new MetadataDelta(image);
             delta.replayAll(records);

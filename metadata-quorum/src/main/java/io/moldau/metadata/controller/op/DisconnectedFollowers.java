@@ -4,9 +4,7 @@ import io.moldau.metadata.controller.LinkReports.Link;
 import java.util.Set;
 
 /// The followers that have just reported a broken link to their leader. Such a follower can still be in the ISR,
-/// although it lacks the latest records with `acks=1`, so planned elections avoid it.
-///
-/// Elections after a failure do not: every follower that is alive then reports the leader.
+/// although it lacks the latest records with `acks=1`, so a preferred election skips it.
 public record DisconnectedFollowers(Set<Link> links) {
 
     public static final DisconnectedFollowers NONE = new DisconnectedFollowers(Set.of());

@@ -37,14 +37,12 @@ final class LeaderUpdates {
 
     /// Brokers that leave an ISR in one change all have its committed records, so all can become eligible leaders.
     static List<MetadataRecord> brokersLeft(MetadataImage image, Set<Integer> brokers, ControllerSettings settings) {
-        return brokersLeft(image, brokers, new TopicRules(image, settings), SoleReplica.LOSES_LEADERSHIP);
+        return brokersLeft(image, brokers, settings, SoleReplica.LOSES_LEADERSHIP);
     }
 
     /// The broker leaves in order. As [#brokerLeft], but partitions of which it has the only replica stay with it.
-    static List<MetadataRecord> brokerLeftInOrder(
-            MetadataImage image, int brokerId, ControllerSettings settings, DisconnectedFollowers disconnected) {
-        return brokersLeft(
-                image, Set.of(brokerId), new TopicRules(image, settings, disconnected), SoleReplica.KEEPS_LEADERSHIP);
+    static List<MetadataRecord> brokerLeftInOrder(MetadataImage image, int brokerId, ControllerSettings settings) {
+        return brokersLeft(image, Set.of(brokerId), settings, SoleReplica.KEEPS_LEADERSHIP);
     }
 
     private enum SoleReplica {
@@ -54,8 +52,9 @@ final class LeaderUpdates {
     }
 
     private static List<MetadataRecord> brokersLeft(
-            MetadataImage image, Set<Integer> brokers, TopicRules rules, SoleReplica sole) {
+            MetadataImage image, Set<Integer> brokers, ControllerSettings settings, SoleReplica sole) {
         IntPredicate active = activeBut(image, brokers);
+        var rules = new TopicRules(image, settings);
         var records = new ArrayList<MetadataRecord>();
         for (TopicImage topic : image.topics().topics()) {
             PartitionRules topicRules = rules.of(topic.name());

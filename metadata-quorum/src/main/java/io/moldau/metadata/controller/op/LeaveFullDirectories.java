@@ -13,7 +13,6 @@ import io.moldau.metadata.record.MetadataRecord;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 
 /// Moves leaderships away from log directories whose disk is full, to in-sync replicas that have room: such a leader
 /// refuses the records of clients. Where none of them has room, nothing moves.
@@ -22,15 +21,9 @@ import java.util.function.Supplier;
 public final class LeaveFullDirectories {
 
     private final ControllerSettings settings;
-    private final Supplier<DisconnectedFollowers> disconnected;
 
     public LeaveFullDirectories(ControllerSettings settings) {
-        this(settings, () -> DisconnectedFollowers.NONE);
-    }
-
-    public LeaveFullDirectories(ControllerSettings settings, Supplier<DisconnectedFollowers> disconnected) {
         this.settings = settings;
-        this.disconnected = disconnected;
     }
 
     /// What was moved.
@@ -48,7 +41,7 @@ public final class LeaveFullDirectories {
     public ControllerResult<Moved> plan(MetadataImage image) {
         var from = new TreeMap<Integer, Integer>();
         var records = new ArrayList<MetadataRecord>();
-        var rules = new TopicRules(image, settings, disconnected.get());
+        var rules = new TopicRules(image, settings);
         for (TopicImage topic : image.topics().topics()) {
             PartitionRules topicRules = rules.of(topic.name());
             for (Map.Entry<Integer, PartitionRegistration> entry :

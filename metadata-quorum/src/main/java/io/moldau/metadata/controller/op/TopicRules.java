@@ -29,7 +29,7 @@ final class TopicRules {
         this(image, settings, new ReplicaReports());
     }
 
-    /// The same for planned changes of leaders.
+    /// The same, with preferred elections.
     TopicRules(MetadataImage image, ControllerSettings settings, DisconnectedFollowers disconnected) {
         this(image, settings, new ReplicaReports(), disconnected);
     }

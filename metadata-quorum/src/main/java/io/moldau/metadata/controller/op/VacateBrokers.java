@@ -13,16 +13,12 @@ import java.util.ArrayList;
 import java.util.Map;
 import java.util.function.BiPredicate;
 import java.util.function.IntPredicate;
-import java.util.function.Supplier;
 
 /// Moves leadership away from brokers that are draining, slow, unreachable or about to stop, where another
 /// in-sync replica can take it.
 ///
 /// @param mayTakeOver whether that replica may lead in place of an unreachable leader
-public record VacateBrokers(
-        ControllerSettings settings,
-        BiPredicate<PartitionRegistration, Integer> mayTakeOver,
-        Supplier<DisconnectedFollowers> disconnected) {
+public record VacateBrokers(ControllerSettings settings, BiPredicate<PartitionRegistration, Integer> mayTakeOver) {
 
     public static boolean isNeeded(MetadataImage image) {
         ClusterImage cluster = image.cluster();
@@ -33,7 +29,7 @@ public record VacateBrokers(
     /// The response is the number of leaders moved.
     public ControllerResult<Integer> plan(MetadataImage image) {
         var records = new ArrayList<MetadataRecord>();
-        var rules = new TopicRules(image, settings, disconnected.get());
+        var rules = new TopicRules(image, settings);
         ClusterImage cluster = image.cluster();
         for (TopicImage topic : image.topics().topics()) {
             for (Map.Entry<Integer, PartitionRegistration> entry :

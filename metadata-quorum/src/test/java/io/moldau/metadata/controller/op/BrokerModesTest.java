@@ -102,7 +102,7 @@ class BrokerModesTest {
         assertThat(change(0, Action.DRAIN)).isTrue();
         assertThat(change(0, Action.DRAIN)).isFalse();
 
-        apply(new VacateBrokers(settings, (_, _) -> true, () -> DisconnectedFollowers.NONE).plan(image));
+        apply(new VacateBrokers(settings, (_, _) -> true).plan(image));
         apply(new BalanceLeaders(settings).plan(image));
         assertThat(List.of(leader(0), leader(1))).containsExactly(1, 0);
 

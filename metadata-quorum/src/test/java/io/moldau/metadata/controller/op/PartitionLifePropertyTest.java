@@ -185,10 +185,7 @@ class PartitionLifePropertyTest {
                     }
                 });
             }
-            run(
-                    "report " + id,
-                    new BrokerHeartbeat(settings, reports, () -> DisconnectedFollowers.NONE)
-                            .plan(image, request.build(), heartbeats));
+            run("report " + id, new BrokerHeartbeat(settings, reports).plan(image, request.build(), heartbeats));
         }
 
         int lastEpoch(List<Integer> log) {
