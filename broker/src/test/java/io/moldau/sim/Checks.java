@@ -153,7 +153,7 @@ final class Checks {
             }
             logs.look(node, it.id(), partition, it.log());
             if (first) {
-                logs.mirror(node.id(), it.id()).isHere();
+                logs.mirror(node.id(), it.id()).isHere(partition.leaderEpoch());
                 if (!broker.view().logs().recovery().isDone()) {
                     cluster.log().note(node, "serves during recovery", it.id().topicPartition());
                 }
@@ -188,7 +188,7 @@ final class Checks {
             churn.registered(id, before, now);
             for (int replica : before.replicas()) {
                 if (!now.replicas().contains(replica)) {
-                    logs.mirror(replica, id).takenAway();
+                    logs.mirror(replica, id).takenAway(now.leaderEpoch());
                 }
             }
         }

@@ -196,6 +196,6 @@ final class MetadataChecker {
 
     private void noteRemoved(SimulatedNode node, TopicImage topic, int partition) {
         var id = new TopicIdPartition(topic.id(), new TopicPartition(topic.name(), partition));
-        cluster.checks().logs().mirror(node.id(), id).takenAway();
+        cluster.checks().logs().mirror(node.id(), id).takenAway(-1);
     }
 }

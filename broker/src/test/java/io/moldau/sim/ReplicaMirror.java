@@ -12,6 +12,7 @@ final class ReplicaMirror {
     private boolean lossPossible;
     private long lostUnder = -1;
     private boolean takenAway;
+    private int takenAwayIn;
     private boolean firstCopy = true;
     private long endAtFailure;
 
@@ -42,8 +43,11 @@ final class ReplicaMirror {
     }
 
     /// A reassignment took the replica away: its log is to be deleted, and a later one begins anew.
-    void takenAway() {
+    ///
+    /// @param leaderEpoch of that change; -1 if it was a return to older metadata
+    void takenAway(int leaderEpoch) {
         takenAway = true;
+        takenAwayIn = leaderEpoch;
         firstCopy = true;
     }
 
@@ -60,9 +64,9 @@ final class ReplicaMirror {
         return takenAway;
     }
 
-    /// The replica was looked at after a process opened it.
-    void isHere() {
-        takenAway = false;
+    /// The replica was looked at after a process opened it. In an earlier epoch its broker has yet to remove it.
+    void isHere(int leaderEpoch) {
+        takenAway &= leaderEpoch < takenAwayIn;
     }
 
     /// The machine lost its power: the log may have lost records that it had, until it is looked at again.
