@@ -308,6 +308,13 @@ final class SocketCluster implements AutoCloseable {
                     ApiKey.METADATA, MetadataRequestData.class, (context, request) -> context.respond(metadata(known)));
             server = new NettyServer(NetworkConfig.DEFAULTS, loops, router.build(), RequestMetrics.NONE);
             address = server.bind(new ListenerConfig(LISTENER, "PLAINTEXT", "127.0.0.1", 0));
+            checkFollowers();
+        }
+
+        /// As in a node: only this check proposes a follower again that the controller has rejected.
+        private void checkFollowers() {
+            partitions.checkUnsettledFollowers();
+            timer.schedule(time.nanoseconds() + TimeUnit.MILLISECONDS.toNanos(250), this::checkFollowers);
         }
 
         private long epoch() {
